@@ -111,12 +111,12 @@ export class Node implements Proposer {
   readonly priority: LeaderPriority;
   readonly contact: LeaderContact;
   readonly ids: RequestIdGenerator;
+  readonly screen: ProposalScreen;
   readonly #deps: NodeDeps;
   readonly #options: NodeOptions;
   readonly #requestTimeoutMs: number;
   readonly #proposals: Proposals = new Proposals();
   readonly #foreign: ForeignProposals;
-  readonly #screen: ProposalScreen;
   readonly #reads: ReadIndexQueue;
   readonly #entries: EntryApplier;
   readonly #queue: ApplyQueue;
@@ -152,7 +152,7 @@ export class Node implements Proposer {
       options.electionTimeoutMs / options.heartbeatIntervalMs,
     );
     const isLeaderless = (): boolean => this.contact.absence() !== undefined;
-    this.#screen = new ProposalScreen({
+    this.screen = new ProposalScreen({
       ...deps,
       applier: this.applier,
       isStopped: () => this.#isStopped,
@@ -251,7 +251,7 @@ export class Node implements Proposer {
       this.#noSpace.refuse(listener);
       return;
     }
-    this.#screen.submit(proposal, listener);
+    this.screen.submit(proposal, listener);
   }
 
   #propose(proposal: Proposal, listener: ProposalListener): void {
@@ -388,7 +388,7 @@ export class Node implements Proposer {
     this.contact.tick();
     this.#proposals.expire(nowMs, (proposal) => this.#timeoutOf(proposal));
     this.#reads.tick(nowMs);
-    this.#screen.measure();
+    this.screen.measure();
     this.#confChanges.expire(nowMs);
     this.#confChanges.proposeNext();
     this.#loop.wake();

@@ -6,10 +6,12 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Applier } from '../apply/applier.ts';
 import { MEASURE_RETRY_MS } from '../apply/limits.ts';
+import { commandCost } from '../apply/quota.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { HOUSEWORK_SLICE_MS } from './limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
 import type { ReadListener } from './read-index.ts';
+import { PACED_BYTES_MIN, PACED_LOOK_MS, PACED_WAIT_MS } from './space/limits.ts';
 
 export interface ScreenDeps {
   readonly applier: Applier;
@@ -23,6 +25,8 @@ export interface ScreenDeps {
 }
 
 export class ProposalScreen {
+  /** Large writes wait while deleted records are removed from a disk that is nearly full. */
+  isPaced = false;
   readonly #deps: ScreenDeps;
   /** Grants that are proposed and not yet applied, by user. */
   readonly #granting: Map<string, number> = new Map();
@@ -32,9 +36,13 @@ export class ProposalScreen {
     this.#deps = deps;
   }
 
-  submit(proposal: Proposal, listener: ProposalListener): void {
-    if (this.#deps.applier.needsMeasuring(proposal.command)) this.#awaitUsage(proposal, listener);
-    else if (this.#refusal(proposal) === undefined) this.#propose(proposal, listener);
+  submit(proposal: Proposal, listener: ProposalListener, waitedMs: number = 0): void {
+    const { command } = proposal;
+    if (this.isPaced && waitedMs < PACED_WAIT_MS && commandCost(command) >= PACED_BYTES_MIN) {
+      this.#submitAfter(PACED_LOOK_MS, proposal, listener, waitedMs);
+    } else if (this.#deps.applier.needsMeasuring(command)) {
+      this.#submitAfter(MEASURE_RETRY_MS, proposal, listener, waitedMs);
+    } else if (this.#refusal(proposal) === undefined) this.#propose(proposal, listener);
     else this.#confirm(proposal, listener);
   }
 
@@ -55,13 +63,18 @@ export class ProposalScreen {
   }
 
   /** Waits before proposing, because in the log this write would block all later ones. */
-  #awaitUsage(proposal: Proposal, listener: ProposalListener): void {
+  #submitAfter(
+    delayMs: number,
+    proposal: Proposal,
+    listener: ProposalListener,
+    waitedMs: number,
+  ): void {
     const { scheduler, isStopped } = this.#deps;
-    scheduler.after(MEASURE_RETRY_MS, () => {
+    scheduler.after(delayMs, () => {
       this.measure();
       if (isStopped()) listener.onOutcome(new EtcdError('stopped'));
       else if (listener.caller?.finished === true) listener.onOutcome(new EtcdError('canceled'));
-      else this.submit(proposal, listener);
+      else this.submit(proposal, listener, waitedMs + delayMs);
     });
   }
 

@@ -128,6 +128,7 @@ class SpaceDuties {
     const plan = planSpace(facts);
     for (const spare of plan.drop) this.#drop(spare, spareBytes[spare], isWritten);
     if (plan.reclaims) this.#reclaim(facts.garbageBytes);
+    this.#member.node.screen.isPaced = plan.paces;
     this.#enter(plan, disks);
     this.#handOver(plan.successors);
     if (plan.alarm !== undefined) this.#alarm(plan.alarm, disks);
@@ -157,16 +158,16 @@ class SpaceDuties {
     if (Math.abs(changedBytes) > QUIET_STORE_BYTES) {
       this.#changed = { inUseBytes, garbageBytes, atMs: this.#nowMs };
     }
-    const isDeleting = store.pendingCompaction !== undefined;
+    const unblocked = store.pendingCompaction === undefined ? 'idle' : 'waiting';
     // RocksDB stops writing once a compaction has read a damaged table.
-    const isBlocked = isDeleting || disk.isSuspect || this.#nowMs < this.#nextMs.reclaim;
+    const isBlocked = disk.isSuspect || this.#nowMs < this.#nextMs.reclaim;
     return {
       isGuarded: config.quotaMode === 'in-use',
       disks,
       spareBytes,
       garbageBytes,
       reclaimNeedsBytes: () => storage.backend.garbage?.neededBytes ?? 0,
-      reclaiming: this.#isReclaiming ? 'running' : isBlocked ? 'blocked' : 'idle',
+      reclaiming: this.#isReclaiming ? 'running' : isBlocked ? 'blocked' : unblocked,
       isQuiet: this.#nowMs - this.#changed.atMs >= QUIET_STORE_MS,
       inUseBytes,
       storeBytes: Math.min(inUseBytes, storage.files?.backend.diskBytes() ?? Infinity),

@@ -27,3 +27,10 @@ export const SHORT_GARBAGE_PART: number = 1 / 64;
 /** On a disk with room, a removal then writes at most eight times what it frees. */
 export const IDLE_GARBAGE_PART: number = 1 / 8;
 export const IDLE_GARBAGE_BYTES_MIN: number = 32 * 1024 * 1024;
+
+/** Smaller writes, such as the renewals of leader elections, never wait for a removal. */
+export const PACED_BYTES_MIN = 1024;
+
+/** A write waits this long at most, which is well within the timeouts of clients. */
+export const PACED_WAIT_MS = 1000;
+export const PACED_LOOK_MS = 50;

@@ -54,8 +54,8 @@ export interface SpaceFacts {
   /** Deleted records, and the free space that their removal needs. */
   readonly garbageBytes: number;
   reclaimNeedsBytes(): number;
-  /** `blocked`: a compaction is still deleting, or the last attempt has failed just now. */
-  readonly reclaiming: 'idle' | 'running' | 'blocked';
+  /** `waiting`: a compaction is still deleting. `blocked`: by damage, or by a recent failure. */
+  readonly reclaiming: 'idle' | 'running' | 'waiting' | 'blocked';
   /** Little has been written or deleted for a while, so RocksDB will not free space by itself. */
   readonly isQuiet: boolean;
   readonly inUseBytes: number;
@@ -81,6 +81,8 @@ export type AlarmStep =
 export interface SpacePlan {
   readonly drop: readonly Spare[];
   readonly reclaims: boolean;
+  /** Writers would use up the reserve before the removal ends, so they are slowed down. */
+  readonly paces: boolean;
   readonly state: SpaceState;
   /** The voters that should lead instead of this member. */
   readonly successors: readonly bigint[];
@@ -92,11 +94,18 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
   const isWorthIt = isWorthReclaiming(facts);
   // Tables that a peer still reads would stay beside their replacements.
   const reclaims = isWorthIt && facts.reclaiming === 'idle' && !drop.includes('held');
-  const retreat = { drop, reclaims, successors: [] };
+  const retreat = { drop, reclaims, paces: false, successors: [] };
   if (!facts.isGuarded) return { ...retreat, state: 'room', alarm: undefined };
   const garbageBytes = isWorthIt || facts.reclaiming === 'running' ? facts.garbageBytes : 0;
   const comingBytes = drop.reduce((sum, spare) => sum + facts.spareBytes[spare], garbageBytes);
-  if (!isShort(facts, comingBytes)) return { ...retreat, state: 'room', alarm: cleared(facts) };
+  if (!isShort(facts, comingBytes)) {
+    // Writes that resume during a removal would take the room that it needs, and be refused again.
+    const isMakingRoom = garbageBytes > 0 && facts.reclaiming !== 'blocked';
+    const waits =
+      isMakingRoom && spareRoomBytes(facts.disks.store) < 0 && !isQuorum(facts, ['room']);
+    const paces = isMakingRoom && diskLevel(facts.disks.store) < 1;
+    return { ...retreat, paces, state: 'room', alarm: cleared(facts, !waits) };
+  }
   const level = levelOf(facts.disks);
   if (facts.role === 'learner' || isQuorum(facts, ['room'])) {
     const successors = facts.role === 'leader' ? voters(facts, ['room']) : [];

@@ -39,10 +39,10 @@ const others = peers('room', 'room');
 const shrunk = (catchUpBytes) => ({ ...others, leader: { storeBytes: 20, catchUpBytes } });
 
 function planned(changes) {
-  const { drop, reclaims, state, successors, alarm } = planSpace(
+  const { drop, reclaims, paces, state, successors, alarm } = planSpace(
     Object.assign({}, ROOMY, ...changes),
   );
-  const steps = [...drop, reclaims && 'reclaim', state !== 'room' && state];
+  const steps = [...drop, reclaims && 'reclaim', paces && 'pace', state !== 'room' && state];
   steps.push(successors.length > 0 && `to ${successors}`, alarm?.kind, alarm?.memberId);
   return steps.filter(Boolean).join(' ');
 }
@@ -66,14 +66,15 @@ describe('what is dropped', () => {
     ["the log's own disk", [logDisk, all, garbage], 'log'],
     ['garbage', [free(140), garbage], 'reclaim'],
     ['garbage that a peer would keep', [free(140), garbage, spare({ held: 20 })], 'held'],
-    ['garbage during a compaction', [free(140), garbage, { reclaiming: 'blocked' }], ''],
+    ['garbage during a compaction', [free(140), garbage, { reclaiming: 'waiting' }], ''],
     ['no room to remove it', [free(20), garbage], 'short raise'],
     ['little garbage', [free(140), { garbageBytes: 5 }], ''],
     ['the same below the reserve', [free(90), { garbageBytes: 5 }], 'reclaim short raise'],
     ['much garbage and writers', [large], ''],
     ['much garbage and none', [large, { isQuiet: true }], 'reclaim'],
     ['the same in a large store', [large, { isQuiet: true, inUseBytes: 2 ** 30 }], ''],
-    ['a retreat that will be enough', [free(90), garbage], 'reclaim'],
+    ['a retreat that will be enough', [free(90), garbage], 'reclaim pace'],
+    ["the same in etcd's quota mode", [free(90), garbage, { isGuarded: false }], 'reclaim'],
     [
       'one that is too slow',
       [free(49), { garbageBytes: 90, reclaiming: 'running' }],
@@ -90,6 +91,13 @@ describe('a member alone', () => {
     ['little more than the reserve after a restart', [free(120), own], 'short'],
     ['the same after a disarm', [free(120), { state: 'short' }], 'short'],
     ['room again', [free(125), own, { state: 'short' }], 'clear 1'],
+    ['a removal that is due', [free(130), own, { garbageBytes: 50, reclaiming: 'waiting' }], ''],
+    [
+      'one that has failed',
+      [free(130), own, { garbageBytes: 50, reclaiming: 'blocked' }],
+      'clear 1',
+    ],
+    ['one with room', [free(150), own, { garbageBytes: 50, reclaiming: 'running' }], 'clear 1'],
     ['a quota that is nearly used', [{ inUseBytes: 960 }, own], ''],
     ['no quota', [{ inUseBytes: 960, quotaBytes: -1 }, own], 'clear 1'],
     ["etcd's quota mode", [own, { isGuarded: false }], ''],
