@@ -6,6 +6,7 @@ import type { ServerConfig } from '../../config/config.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { readRepairRecord, writeRepairRecord } from '../../storage/disk-records.ts';
+import { segmentBytesOn } from '../../storage/disk-room.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { takePasswordRequest } from '../../storage/password-request.ts';
 import { lockedError } from '../../storage/rocks/errors.ts';
@@ -31,6 +32,7 @@ export function openDataDirectory(config: ServerConfig): DataDirectory {
   const discard = (): Promise<void> => rm(staging, { recursive: true, force: true });
   return {
     fileSystem: NODE_FILE_SYSTEM,
+    segmentSizeBytes: segmentBytesOn(paths.wal),
     readRecord: () => readRepairRecord(paths),
     writeRecord: (record) => writeRepairRecord(paths, record),
     takePasswordRequest: () => takePasswordRequest(paths),

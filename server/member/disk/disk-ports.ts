@@ -15,6 +15,7 @@ import type { Parts } from '../parts/member-parts.ts';
 export interface DataDirectory {
   /** Holds the log and the Raft snapshots. */
   readonly fileSystem: FileSystem;
+  readonly segmentSizeBytes: number;
   readRecord(): RepairRecord;
   /** The record is durable when this returns. */
   writeRecord(record: RepairRecord): void;

@@ -100,10 +100,10 @@ async function recordSnapshot(
   assert(index > own.commit, `the copy at index ${index} conflicts with a committed entry`);
   const hardState = { ...(own.term >= term ? own : { term, vote: 0n }), commit: index };
   snapshotsOf(store).saveNow(snapshot);
-  const { fileSystem } = store.directory;
+  const { fileSystem, segmentSizeBytes } = store.directory;
   const defer = (task: () => void): void => store.scheduler.soon(task);
   await new Promise<void>((resolve, onFatal) => {
-    const options = { onFatal, fileSystem, defer, fillAhead: false };
+    const options = { onFatal, fileSystem, segmentSizeBytes, defer, fillAhead: false };
     const { wal } = Wal.open(store.paths.wal, start, options, contents);
     wal.saveSnapshot(snapshot.metadata);
     wal.append([], hardState, true);
