@@ -25,6 +25,7 @@ import type { RangeResult } from '../../server/apply/result.ts';
 import type { Clients, WriteEnd } from './client.ts';
 import { type ModelKv, textOf } from './model.ts';
 import { pick } from './scenario.ts';
+import { startSpaceWorkload } from './space-workload.ts';
 import { compareKv, compareRows } from './store-checker.ts';
 
 /** The longest pause between two requests in tense moments. */
@@ -39,6 +40,7 @@ export class KvWorkload {
   }
 
   start(): void {
+    if (this.#clients.world.scenario.volumeBytes.length > 0) startSpaceWorkload(this.#clients);
     const { world } = this.#clients;
     for (let i = 0; i < world.scenario.clients; i++) this.#think();
     world.onTense = () => this.#hurry();

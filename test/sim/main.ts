@@ -24,6 +24,7 @@ const USAGE = `Runs clusters with simulated machines, network and disks, one per
   --plots             only faults that wait for their moment (plots.ts)
   --mild              only one or two mild faults at a time (default: a quarter of the seeds)
   --archive           members archive their log, and it is restored after every change
+  --disks             disks and the quota are small, and fill up
   --quotas            prefixes have quotas, which change all the time
   --users             authentication is on, and permissions change all the time
   --priorities        members have leader priorities
@@ -47,6 +48,7 @@ async function main(): Promise<number> {
     plots: { type: 'boolean' },
     mild: { type: 'boolean' },
     archive: { type: 'boolean' },
+    disks: { type: 'boolean' },
     quotas: { type: 'boolean' },
     users: { type: 'boolean' },
     priorities: { type: 'boolean' },
@@ -68,6 +70,7 @@ async function main(): Promise<number> {
       plots: values.plots,
       mild: values.mild,
       archive: values.archive,
+      disks: values.disks,
       quotas: values.quotas,
       users: values.users,
       priorities: values.priorities,

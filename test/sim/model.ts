@@ -4,6 +4,8 @@
 // Keys and values are Latin-1 texts here.
 
 import {
+  AlarmAction,
+  AlarmType,
   type Compare,
   CompareResult,
   CompareTarget,
@@ -88,6 +90,8 @@ export class Model {
   readonly leases: Map<bigint, ModelLease> = new Map();
   /** Requests under way, with each refusal that would have been right since they began. */
   readonly open: Map<Uint8Array, Set<string>> = new Map();
+  /** The members that have raised NOSPACE. */
+  readonly #alarmed: Set<bigint> = new Set();
   readonly #quotas: Map<string, PrefixQuota> = new Map();
   /** Events by revision. */
   readonly #events: (readonly ModelEvent[])[] = [];
@@ -110,6 +114,10 @@ export class Model {
 
   get compactRevision(): number {
     return this.#compactRevision;
+  }
+
+  get hasNoSpace(): boolean {
+    return this.#alarmed.size > 0;
   }
 
   get index(): number {
@@ -192,7 +200,15 @@ export class Model {
   #command(data: Uint8Array, work: Work): void {
     const command = decodeCommand(data);
     this.#authorize(data, command);
+    if (this.hasNoSpace && addsData(command)) throw new Refusal('noSpace');
     switch (command.kind) {
+      case 'alarm': {
+        const { action, alarm, memberId } = command.request;
+        if (alarm !== AlarmType.nospace) return;
+        if (action === AlarmAction.activate) this.#alarmed.add(memberId);
+        if (action === AlarmAction.deactivate) this.#alarmed.delete(memberId);
+        return;
+      }
       case 'put':
         this.#check([{ requestPut: command.request }]);
         this.#put(command.request, work);
@@ -388,4 +404,10 @@ export function isInRange(name: string, key: string, end: string): boolean {
 
 export function textOf(bytes: Uint8Array): string {
   return String.fromCharCode(...bytes);
+}
+
+/** A transaction counts whichever branch it would take. */
+function addsData({ kind, request }): boolean {
+  if (kind !== 'txn') return kind === 'put' || kind === 'leaseGrant';
+  return [...request.success, ...request.failure].some((op) => op.requestPut !== undefined);
 }

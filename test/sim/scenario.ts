@@ -25,6 +25,8 @@ export interface SimOptions {
   readonly mild?: boolean | undefined;
   /** Authentication is mostly on, and permissions change all the time (user-workload.ts). */
   readonly users?: boolean | undefined;
+  /** Disks and the quota are small, and fill up (space-workload.ts). */
+  readonly disks?: boolean | undefined;
   /** Members have leader priorities. */
   readonly priorities?: boolean | undefined;
 }
@@ -76,6 +78,10 @@ export interface Scenario {
   readonly commitEntriesMax: number;
   /** In the order of the machines. Undefined stands for a member that knows no priorities. */
   readonly priorities: readonly (number | undefined)[];
+  /** In the order of the machines. Without any, disks have no end and the quota mode is etcd's. */
+  readonly volumeBytes: readonly number[];
+  /** Negative: none. */
+  readonly quotaBytes: number;
   readonly scrubIntervalMs: number;
   readonly stallTimeoutMs: number;
   /** Nothing goes wrong but one or two mild faults. */
@@ -91,6 +97,7 @@ const SIZES = [1, 3, 3, 3, 3, 5, 5, 2, 4, 7];
 export function drawScenario(options: SimOptions): Scenario {
   const prng = new Prng(options.seed);
   const scenario = drawAny(options, prng);
+  if (options.disks === true) return { ...scenario, ...drawDisks(prng) };
   if (options.plots === true) return { ...scenario, ...PLOTS };
   // Tests that draw a scenario without running it bring their own faults.
   const isMild = options.mild ?? (options.ticks > 0 && prng.chance(0.25));
@@ -161,6 +168,20 @@ function drawAny(options: SimOptions, prng: Prng): Scenario {
     // Tests that bring their own faults let a disk hang for as long as they like.
     stallTimeoutMs: options.ticks > 0 && options.seed % 3 === 0 ? 10_000 : 0,
     isMild: false,
+    volumeBytes: [],
+    quotaBytes: -1,
+  };
+}
+
+/** The log is kept short, since a member that has stepped back may have to wait for a snapshot. */
+function drawDisks(prng: Prng): Partial<Scenario> {
+  const sizes = pick(prng, [[1], [1, 2], [1, 4, 4]]);
+  return {
+    volumeBytes: SIZES.map(() => pick(prng, sizes) * 2 ** 20),
+    quotaBytes: pick(prng, [400_000, 2 ** 30, 2 ** 30]),
+    walSegmentBytes: 16 * 1024,
+    catchupEntries: pick(prng, [0, 5, 50]),
+    membershipChanges: false,
   };
 }
 

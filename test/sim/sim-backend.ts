@@ -22,6 +22,8 @@ export class StoreDisk {
   damage: { readonly main: number; readonly isCold: boolean } | undefined = undefined;
   /** A repair has set the store aside, and not yet put another in its place. */
   isMissing = false;
+  /** Deleted records, which keep their room until they are removed. */
+  garbageBytes = 0;
   #isInspected = false;
   #durable: StoreImage = new StoreImage();
   #batches: StoreChange[][] = [];
@@ -89,6 +91,7 @@ export class StoreDisk {
   replace(image: StoreImage): void {
     this.damage = undefined;
     this.isMissing = false;
+    this.garbageBytes = 0;
     this.#durable = new StoreImage(image);
     this.#batches = [];
   }
@@ -128,7 +131,9 @@ export class SimBackend implements Backend {
 
   deleteRevision(main: number, sub: number, tombstone: boolean): void {
     if (this.#image.record(main, sub)?.tombstone !== tombstone) return;
+    const sizeBytes = this.#image.sizeBytes;
     this.#stage({ kind: 'deleteRecord', main, sub });
+    this.#disk.garbageBytes += sizeBytes - this.#image.sizeBytes;
   }
 
   getRevision(main: number, sub: number): Uint8Array | undefined {
@@ -172,6 +177,17 @@ export class SimBackend implements Backend {
   }
 
   dropCheckpoint(): void {}
+
+  countOnlyUse(): void {}
+
+  get garbage() {
+    const sizeBytes = this.#disk.garbageBytes;
+    const remove = async (): Promise<void> => {
+      await this.sync();
+      this.#disk.garbageBytes = Math.max(0, this.#disk.garbageBytes - sizeBytes);
+    };
+    return { sizeBytes, neededBytes: this.#image.sizeBytes / 16, remove };
+  }
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {
     this.#stage({ kind: 'put', bucket, pair: [key.slice(), value.slice()] });

@@ -19,6 +19,7 @@ import { type CrashKind, StoreDisk } from './sim-backend.ts';
 import { SimClock } from './sim-clock.ts';
 import { SimFileSystem } from './sim-file-system.ts';
 import { type ProcessParts, SimProcess } from './sim-process.ts';
+import { SimVolume } from './sim-volume.ts';
 import type { SimStats } from './sim-world.ts';
 import type { StoreImage } from './store-image.ts';
 import type { Trace } from './trace.ts';
@@ -84,6 +85,8 @@ function configFor(scenario: Scenario, { name, number }: Identity): ServerConfig
     compactionBatchLimit: scenario.compactionBatchLimit,
     backendBatchIntervalMs: scenario.commitIntervalMs,
     backendBatchLimit: scenario.commitEntriesMax,
+    quotaMode: scenario.volumeBytes.length > 0 ? 'in-use' : 'size',
+    quotaBackendBytes: scenario.quotaBytes,
     leaderPriority: scenario.priorities[number - 1] ?? 0,
     disk: {
       ...DEFAULTS.disk,
@@ -106,6 +109,8 @@ export class Machine {
   readonly config: ServerConfig;
   readonly files: SimFileSystem = new SimFileSystem();
   readonly store: StoreDisk;
+  /** Undefined for a disk without an end. */
+  readonly volume: SimVolume | undefined;
   repairRecord = NO_RECORD;
   scrubRecord = { completedMs: 0, part: '', position: '' };
   /** Asked at every crash point of every life whether the process ends there. */
@@ -141,6 +146,8 @@ export class Machine {
     this.bootstrap = identity.bootstrap;
     this.config = configFor(host.scenario, identity);
     this.store = new StoreDisk(prng.fork());
+    const volumeBytes = host.scenario.volumeBytes[this.number - 1];
+    this.volume = volumeBytes === undefined ? undefined : new SimVolume(this, volumeBytes);
     const { clockDrift, clockOffsetMs } = host.scenario;
     const rate = 1 + (prng.unit() * 2 - 1) * clockDrift;
     this.clock = new SimClock(host.queue, rate, (prng.unit() * 2 - 1) * clockOffsetMs);
@@ -190,7 +197,9 @@ export class Machine {
     } else {
       // Usually most of what was written lately is there or most of it is not.
       const share = this.#prng.unit();
+      const freeBytes = this.volume?.freeBytes ?? 0;
       this.files.crash(() => this.#prng.chance(share));
+      this.volume?.undoFill(freeBytes);
       this.store.losePower((count) => this.#prng.below(count + 1));
     }
     process.loseCalls();

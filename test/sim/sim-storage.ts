@@ -56,6 +56,7 @@ export async function openSimStorage(
     ...{ backend, snapshots, position: readPosition(backend), isTakenOver: false },
     wal: watchedLog(process, log),
     databases: simDatabases(process, backend),
+    space: machine.volume?.space,
     valueCacheBytes: host.scenario.valueCacheBytes,
   };
 }
@@ -142,8 +143,12 @@ function simDatabases(process: SimProcess, backend: SimBackend): Databases {
 
 async function download(process: SimProcess, [chunk]: Iterable<Uint8Array>): Promise<StoreImage> {
   await process.sync();
-  if (process.machine.isFull) throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
-  return must(SENT.get(chunk), 'a database was sent');
+  const image = must(SENT.get(chunk), 'a database was sent');
+  const { isFull, volume } = process.machine;
+  if (isFull || 2 * image.sizeBytes > (volume?.freeBytes ?? Infinity)) {
+    throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
+  }
+  return image;
 }
 
 export function simDirectory(process: SimProcess): DataDirectory {
@@ -155,6 +160,7 @@ export function simDirectory(process: SimProcess): DataDirectory {
   };
   return {
     fileSystem: machine.files,
+    segmentSizeBytes: host.scenario.walSegmentBytes,
     readRecord: () => machine.repairRecord,
     writeRecord: (record) => {
       process.crashPoint('repair: before the record');
@@ -167,7 +173,7 @@ export function simDirectory(process: SimProcess): DataDirectory {
       );
       process.crashPoint('repair: after the record');
     },
-    freeBytes: async () => (machine.isFull ? 0 : 2 ** 40),
+    freeBytes: async () => (machine.isFull ? 0 : (machine.volume?.freeBytes ?? 2 ** 40)),
     refuseIfLocked: async () => undefined,
     review: async () => {
       await step('the review');

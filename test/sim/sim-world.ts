@@ -5,6 +5,7 @@ import { promiseHooks } from 'node:v8';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import { bootstrapLog, initialCluster } from '../../server/cluster/bootstrap.ts';
@@ -304,7 +305,10 @@ export class SimWorld implements SimHost {
       process.run(() => {
         process.parts.ports.snapshots.receive(message, chunks).then(
           () => end(true),
-          (error) => (error.code === 'ENOSPC' ? end(false) : process.onFatal(error)),
+          (error) =>
+            error.code === 'ENOSPC' || error.message === DISK_NEARLY_FULL
+              ? end(false)
+              : process.onFatal(error),
         );
       });
     });
@@ -459,7 +463,9 @@ export class SimWorld implements SimHost {
       return;
     }
     process.run(() => {
-      const result = process.parts?.node.step(message);
+      // The port of a member that has stepped back hides the message from its node.
+      const { node, ports, disk } = process.parts;
+      const result = (disk.space === 'out' ? ports.raft : node).step(message);
       if (result?.kind === 'ignored' && FORBIDDEN.has(result.reason)) {
         this.fail(`m${process.machine.number} calls a message ${result.reason}`, undefined);
       }
