@@ -177,6 +177,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       { parts: [7], minutes: 20 },
     ],
   },
+  samples: {
+    about: "each sample's volume and quota, overwritten and filled to the brim; needs root",
+    run: 'samples/run.ts',
+    steps: [{ parts: 'full', minutes: 60, args: '--volume-mib=2048' }],
+  },
   faults: {
     about: 'the same faults on this build, the previous release and Go etcd; needs root',
     run: 'faults/run.ts',
