@@ -20,7 +20,8 @@ it('is that of the package, beside the version of etcd', () => {
 
 it('knows a processor without AVX2', () => {
   expect(processorProblem('model\t: 44\nflags\t\t: fpu sse4_2 avx\n')).toContain('AVX2');
-  expect(processorProblem('flags\t\t: fpu avx avx2 bmi2\n')).toBeUndefined();
+  expect(processorProblem('flags\t\t: fpu avx2 f16c movbe\n')).toContain('with BMI1, BMI2, FMA,');
+  expect(processorProblem('flags\t\t: fma movbe f16c bmi1 avx2 bmi2\n')).toBeUndefined();
   expect(processorProblem('')).toBeUndefined();
 });
 

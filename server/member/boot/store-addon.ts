@@ -6,6 +6,8 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { CPU_INFO_BYTES } from '../parts/limits.ts';
 
 const PACKAGE = '@nxtedition/rocksdb';
+/** The prebuilt binary is compiled for AMD's first Zen. These are in Intel's Haswell too. */
+const NEEDED_FLAGS = ['avx2', 'bmi1', 'bmi2', 'fma', 'f16c', 'movbe'];
 
 /** `load` imports the modules. Rejects with the cause and the command that builds the addon. */
 export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
@@ -24,8 +26,9 @@ export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
 /** Checks the text of /proc/cpuinfo. Returns undefined if the processor is supported or unknown. */
 export function processorProblem(info: string): string | undefined {
   const flags = /^flags\s*:(.*)\n/m.exec(info)?.[1]?.split(' ');
-  if (flags === undefined || flags.includes('avx2')) return undefined;
-  return `the binary of ${PACKAGE} needs a processor with AVX2, and this one has none (a virtual machine may hide it)`;
+  const lacking = NEEDED_FLAGS.filter((flag) => flags?.includes(flag) === false);
+  if (lacking.length === 0) return undefined;
+  return `the binary of ${PACKAGE} needs a processor with ${lacking.join(', ').toUpperCase()}, which this one lacks (a virtual machine may hide them)`;
 }
 
 /** Explains a loader error. Returns undefined if it is unrelated to the addon. */
