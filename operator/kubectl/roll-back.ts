@@ -5,11 +5,13 @@ import { RELEASE } from '../../lib/base/release.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { defaultQuota } from '../api/default-quota.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { ANNOTATION_SWAP_BACK } from '../api/labels.ts';
+import { ANNOTATION_QUOTA_MODE, ANNOTATION_SWAP_BACK } from '../api/labels.ts';
 import { compareVersions, isOurRepository } from '../api/versions.ts';
 import { recordAt } from '../kube/decode.ts';
+import { type LostField, lostFields } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import { readEtcdctl } from './etcdctl.ts';
@@ -22,9 +24,9 @@ import type { Workplace } from './workplace.ts';
  * The release that added store format 3, quotas, the audit log, and a working archive in the image.
  */
 const FORMAT_3_SINCE = '0.2.0';
-/** The release that added encryption and Azure. */
+/** The release that added encryption. */
 const AGE_SINCE = '0.3.0';
-const GZIP_SINCE = '0.4.0';
+const QUOTA_MODE_SINCE = '0.4.0';
 
 export const rollBackCommand: Command = command(
   {
@@ -32,7 +34,7 @@ export const rollBackCommand: Command = command(
     short: 'Moves the members to an earlier release of etcd-ts, one at a time',
     long: 'Runs swap-back on each volume where that release needs it. Roll the operator back afterwards.',
     flags: [
-      { name: 'to', kind: 'text', initial: '', usage: 'release of etcd-ts, like 0.1.0 (required)' },
+      { name: 'to', kind: 'text', initial: '', usage: 'release of etcd-ts, like 0.3.0 (required)' },
       { name: 'digest', kind: 'text', initial: '', usage: 'digest of its image' },
       {
         name: 'try-image',
@@ -47,7 +49,7 @@ export const rollBackCommand: Command = command(
   async (workplace, { args, flags }) => {
     const release = flags.text('to').replace(/^v/, '');
     if (!/^\d+\.\d+\.\d+$/.test(release) || compareVersions(release, RELEASE) >= 0) {
-      throw badArgs(`--to needs a release of etcd-ts before ${RELEASE}, like 0.1.0`);
+      throw badArgs(`--to needs a release of etcd-ts before ${RELEASE}, like 0.3.0`);
     }
     const cluster = await findCluster(workplace, args[0]);
     const { name } = cluster.metadata;
@@ -58,19 +60,17 @@ export const rollBackCommand: Command = command(
     const [tag, digest] = [`v${release}`, flags.text('digest')];
     const image = `${repository}:${tag}${digest === '' ? '' : `@${digest}`}`;
     const isConverted = compareVersions(release, FORMAT_3_SINCE) < 0;
+    const lost = await findLostFields(workplace, cluster, release);
     const refusal =
       whyNotManaged(cluster) ??
-      (compareVersions(release, AGE_SINCE) < 0
-        ? await whyBackupsTooNew(workplace, cluster, tag)
-        : undefined) ??
-      (compareVersions(release, GZIP_SINCE) < 0
-        ? await whyCompressed(workplace, cluster, tag)
-        : undefined) ??
+      whyFieldsTooNew(cluster, lost, release) ??
       (isConverted ? await whyTooNew(workplace, cluster, tag) : undefined) ??
       (flags.bool('try-image')
         ? await tryImage(workplace, cluster, image, flags.durationMs('timeout'))
         : undefined);
     if (refusal !== undefined) throw failure(`${name} is not rolled back: ${refusal}`);
+    for (const { place } of lost) writeOut(`the operator of ${tag} will drop ${place}\n`);
+    if (compareVersions(release, QUOTA_MODE_SINCE) < 0) await keepQuota(workplace, cluster);
     if (isConverted) {
       const metadata = { annotations: { [ANNOTATION_SWAP_BACK]: tag } };
       await workplace.patch(workplace.own(`etcdclusters/${name}`), { metadata });
@@ -98,49 +98,49 @@ function whyNotManaged({ spec, status }: EtcdCluster): string | undefined {
   return `this plugin is of release ${RELEASE}, and the operator's is ${operatorVersion}`;
 }
 
-/** An earlier release would ignore the recipients, and store plaintext. */
-async function whyBackupsTooNew(
+async function findLostFields(
   workplace: Workplace,
-  { metadata, spec, status }: EtcdCluster,
-  tag: string,
-): Promise<string | undefined> {
-  const lack = `${tag} supports neither encryption nor Azure`;
-  if (spec.archive?.azure ?? spec.archive?.encryption ?? status?.archive?.keys)
-    return `remove spec.archive: ${lack}`;
-  const isAffected = (backup: Backup): boolean =>
-    'encryption' in backup || 'azure' in recordAt(backup, 'bucket');
-  return await whySchedule(workplace, metadata.name, isAffected, lack);
+  cluster: EtcdCluster,
+  release: string,
+): Promise<readonly LostField[]> {
+  const lostOf = async (kind: string, ...path: readonly string[]) => {
+    // Not every user may list these.
+    const all = await workplace.list(workplace.own(`${kind.toLowerCase()}s`)).catch(() => []);
+    return all
+      .filter((each) => recordAt(each, ...path)['clusterName'] === cluster.metadata.name)
+      .flatMap((each) => lostFields(kind, each, release));
+  };
+  return [
+    ...lostFields('EtcdCluster', { ...cluster }, release),
+    ...(await lostOf('EtcdBackupSchedule', 'spec', 'backup')),
+    ...(await lostOf('EtcdUser', 'spec')),
+  ];
 }
 
-async function whyCompressed(
-  workplace: Workplace,
-  { metadata, spec }: EtcdCluster,
-  tag: string,
-): Promise<string | undefined> {
-  const lack = `${tag} does not support compression`;
-  if (spec.archive?.compress === true)
-    return `remove spec.archive.compress, and give the archive a new folder: ${lack}`;
-  return await whySchedule(workplace, metadata.name, (backup) => backup['compress'] === true, lack);
+function whyFieldsTooNew(
+  { status }: EtcdCluster,
+  lost: readonly LostField[],
+  release: string,
+): string | undefined {
+  const reasons = lost
+    .filter(({ isHarmless }) => !isHarmless)
+    .map(({ place, consequence }) => `remove ${place}: v${release} ${consequence}`);
+  if (status?.archive?.keys !== undefined && compareVersions(release, AGE_SINCE) < 0)
+    reasons.push(`remove spec.archive: v${release} cannot read its encrypted files`);
+  return reasons.length === 0 ? undefined : reasons.join('; ');
 }
 
-type Backup = ReturnType<typeof recordAt>;
-
-async function whySchedule(
-  workplace: Workplace,
-  cluster: string,
-  isAffected: (backup: Backup) => boolean,
-  lack: string,
-): Promise<string | undefined> {
-  // Not every user may list schedules.
-  const schedules = await workplace.list(workplace.own('etcdbackupschedules')).catch(() => []);
-  const affected = schedules.find((schedule) => {
-    const backup = recordAt(schedule, 'spec', 'backup');
-    return backup['clusterName'] === cluster && isAffected(backup);
+/** An earlier operator drops both defaults from the status, and then from the Pods. */
+async function keepQuota(workplace: Workplace, cluster: EtcdCluster): Promise<void> {
+  const { metadata, spec, status } = cluster;
+  const mode = spec.options?.quotaMode ?? status?.defaultQuotaMode;
+  const quotaBackendBytes = defaultQuota(cluster);
+  await workplace.patch(workplace.own(`etcdclusters/${metadata.name}`), {
+    metadata: { annotations: { [ANNOTATION_QUOTA_MODE]: mode === 'in-use' ? mode : null } },
+    ...(status?.defaultQuota && quotaBackendBytes && { spec: { options: { quotaBackendBytes } } }),
   });
-  return (
-    affected &&
-    `change or delete the EtcdBackupSchedule ${recordAt(affected, 'metadata')['name']}: ${lack}`
-  );
+  if (mode === 'in-use')
+    writeOut(`${metadata.name} needs defragmentation again, until the next upgrade\n`);
 }
 
 async function whyTooNew(
@@ -150,7 +150,6 @@ async function whyTooNew(
 ): Promise<string | undefined> {
   const { metadata, spec, status } = cluster;
   if (spec.archive !== undefined) return `remove spec.archive, which ${tag} cannot continue`;
-  if (spec.audit?.enabled === true) return `turn spec.audit off: ${tag} has no audit log`;
   // An old member cannot list quotas, and none can be set while it is in the cluster.
   if (status?.members?.some(({ image }) => image?.includes(`:${tag}`)) === true) return undefined;
   if ((await readEtcdctl(workplace, cluster, ['quota', 'list'])).trim() === '[]') return undefined;

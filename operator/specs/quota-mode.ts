@@ -16,12 +16,13 @@ export function quotaModeEnv({ spec, defaultQuotaMode }: ClusterContext): readon
  * etcd that is taken over or adopted.
  */
 export function defaultQuotaModeOf(
-  { spec, status }: EtcdCluster,
+  cluster: EtcdCluster,
   pods: readonly Pod[],
 ): 'in-use' | undefined {
-  const isMarked = ({ metadata }: Pod): boolean =>
+  const { spec, status } = cluster;
+  const isMarked = ({ metadata }: Pod | EtcdCluster): boolean =>
     metadata.annotations?.[ANNOTATION_QUOTA_MODE] === 'in-use';
-  if (status?.defaultQuotaMode === 'in-use' || pods.some(isMarked)) return 'in-use';
+  if (status?.defaultQuotaMode === 'in-use' || [cluster, ...pods].some(isMarked)) return 'in-use';
   const { takeover, adoptVolumes = false } = spec.bootstrap ?? {};
   const isNew = pods.length === 0 && status?.clusterID === undefined;
   return isNew && takeover === undefined && !adoptVolumes ? 'in-use' : undefined;

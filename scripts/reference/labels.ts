@@ -70,7 +70,7 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
   ],
   ANNOTATION_QUOTA_MODE: [
     'Pod',
-    'A copy of status.defaultQuotaMode, which survives a restore of the objects.',
+    'A copy of status.defaultQuotaMode, which survives a restore of the objects. A rollback leaves it on the EtcdCluster.',
   ],
   ANNOTATION_END_REVOKED_STREAMS: [
     'Pod',

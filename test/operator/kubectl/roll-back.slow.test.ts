@@ -4,6 +4,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RELEASE } from '../../../lib/base/release.ts';
 import { DEFAULTS } from '../../../operator/api/defaults.ts';
+import { grownSpec } from '../../../operator/api/grown.ts';
+import { defaultQuotaModeOf } from '../../../operator/specs/quota-mode.ts';
 import { PluginRig } from './plugin-rig.ts';
 
 const rig = new PluginRig();
@@ -19,6 +21,10 @@ it.each([
   ['--to=0.1.0', { archive: {} }, STATUS, 'spec.archive'],
   ['--to=0.2.0', { archive: { encryption: {} } }, STATUS, 'neither encryption'],
   ['--to=0.2.0', { archive: { compress: true } }, STATUS, 'does not support compression'],
+  ['--to=0.3.0', { tls: { client: { crlSecretRef: {} } } }, STATUS, 'tls.client.crlSecretRef'],
+  ['--to=0.3.0', { tls: { peer: { crlSecretRef: {} } } }, STATUS, 'accepts revoked certificates'],
+  ['--to=0.3.0', { tls: { client: { ignoreCommonName: true } } }, STATUS, 'also if it is root'],
+  ['--to=0.2.0', {}, { ...STATUS, archive: { keys: [] } }, 'its encrypted files'],
   ['--to=0.1.0', { audit: { enabled: true } }, STATUS, 'spec.audit'],
   ['--to=0.1.0', {}, { operatorVersion: '0.2.0' }, "the operator's is 0.2.0"],
 ])('%s with %j changes nothing', async (flag, spec, status, why) => {
@@ -39,6 +45,21 @@ it.each([
     metadata: { annotations: { 'etcd-ts.io/swap-back': 'v0.1.0' } },
     spec: { image: { tag: 'v0.1.0' } },
   });
+});
+
+it('names the harmless fields that are dropped, and keeps the quota and its mode', async () => {
+  const status = { ...STATUS, clusterID: '1', defaultQuota: '512Mi', defaultQuotaMode: 'in-use' };
+  const tls = { client: { ignoreCommonName: false } };
+  rig.put(status, { service: { aliases: ['etcd'] }, leadership: {}, tls });
+  const { code, lines } = await rig.run('roll-back main --to=0.3.0 --try-image=false --wait=false');
+  expect([code, lines.filter((line) => line.includes('will drop'))]).toEqual([
+    0,
+    ['the operator of v0.3.0 will drop spec.service.aliases of the EtcdCluster main'],
+  ]);
+  // As the earlier operator leaves it.
+  const cluster = { ...rig.cluster, status: { clusterID: '1' } };
+  expect(grownSpec(cluster).options.quotaBackendBytes).toBe('512Mi');
+  expect(defaultQuotaModeOf(cluster, [])).toBe('in-use');
 });
 
 it('is refused while a schedule encrypts', async () => {

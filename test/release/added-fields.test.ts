@@ -1,0 +1,56 @@
+// Goal: `roll-back` knows every field that an earlier release lacks. Method: the CRDs of each
+// release, from Git history. A failure means that a rollback would drop a setting without a word:
+// copy the expected value into ADDED_FIELDS.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { load } from 'js-yaml';
+import { expect, it } from 'vitest';
+import { RELEASE } from '../../lib/base/release.ts';
+import { ADDED_FIELDS } from '../../operator/kubectl/added-fields.ts';
+import { EARLIER_RELEASES, RELEASES } from '../support/releases.ts';
+
+const ROOT = join(import.meta.dirname, '../..');
+/** The operator writes EtcdMembers itself, and an EtcdBackup runs once. */
+const FILES = readdirSync(join(ROOT, 'manifests/crds'))
+  .filter((name) => /clusters|schedules|users/.test(name))
+  .map((name) => `manifests/crds/${name}`);
+const GIT = ['-c', 'safe.directory=*', '-C', ROOT];
+const hasHistory = spawnSync('git', [...GIT, 'cat-file', '-e', RELEASES['0.1.0']]).status === 0;
+
+function pathsOf(schema, path: string): string[] {
+  const inner = Object.entries(schema.properties ?? {});
+  return [
+    path,
+    ...(schema.enum ?? []).map((value) => `${path}.=${value}`),
+    ...inner.flatMap(([name, each]) => pathsOf(each, `${path}.${name}`)),
+    ...(schema.items ? pathsOf(schema.items, path) : []),
+  ];
+}
+
+function fieldsOf(release: string): Set<string> {
+  const texts = FILES.map((file) =>
+    release === RELEASE
+      ? readFileSync(join(ROOT, file))
+      : execFileSync('git', [...GIT, 'show', `${RELEASES[release]}:${file}`], { maxBuffer: 1e8 }),
+  );
+  return new Set(
+    texts.flatMap((text) => {
+      const { names, versions } = load(text.toString()).spec;
+      return pathsOf(versions[0].schema.openAPIV3Schema.properties.spec, `${names.kind}.spec`);
+    }),
+  );
+}
+
+// A downloaded archive has no history, but CI does.
+it.runIf(hasHistory || process.env['CI'])('lists the fields that each release added', () => {
+  // A rollback names an image tag, which only a plain version has.
+  const releases = [...EARLIER_RELEASES.filter((release) => !release.includes('-')), RELEASE];
+  const fields = releases.map(fieldsOf);
+  const added = releases.slice(1).map((release, i) => {
+    const isOutermost = (path: string) => fields[i].has(path.slice(0, path.lastIndexOf('.')));
+    return [release, [...fields[i + 1]].filter((p) => !fields[i].has(p) && isOutermost(p)).sort()];
+  });
+  expect(FILES).toHaveLength(3);
+  expect(ADDED_FIELDS).toEqual(Object.fromEntries(added));
+});
