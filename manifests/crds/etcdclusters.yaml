@@ -5071,7 +5071,9 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                             key:
                               type: string
-                              description: Key of the list, which is PEM or DER.
+                              description: >-
+                                Key of the list, which is PEM or DER. Go etcd 3.6 and later read
+                                only DER.
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                           required:
@@ -5178,7 +5180,9 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                             key:
                               type: string
-                              description: Key of the list, which is PEM or DER.
+                              description: >-
+                                Key of the list, which is PEM or DER. Go etcd 3.6 and later read
+                                only DER.
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                           required:

@@ -20,7 +20,9 @@ const SOURCES: Readonly<Record<string, Schema>> = {
     'A Secret in the same namespace with a certificate revocation list. Members refuse the certificates on it, and read a new list without a restart.',
     {
       name: objectName('Name.'),
-      key: text('Key of the list, which is PEM or DER.', { pattern: '^[-._a-zA-Z0-9]+$' }),
+      key: text('Key of the list, which is PEM or DER. Go etcd 3.6 and later read only DER.', {
+        pattern: '^[-._a-zA-Z0-9]+$',
+      }),
     },
     { required: ['name', 'key'] },
   ),

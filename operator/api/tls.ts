@@ -2,6 +2,7 @@
 // Once a member exists, status.encrypted is the actual state, and a differing spec is applied in
 // steps (reconcile/tls/encryption.ts).
 import type { EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from './etcd-cluster.ts';
+import { isOurRepository } from './versions.ts';
 
 /** The ports that can be encrypted. */
 export const SURFACES = ['client', 'peer'] as const;
@@ -118,6 +119,14 @@ export function secretsOf({ metadata: { name }, spec }: EtcdCluster): readonly s
   ];
   // One Secret may serve both ports.
   return [...new Set(all)];
+}
+
+/** The revocation lists that an image of Go etcd would have to read. */
+export function listsForGoEtcd({
+  spec: { image, tls },
+}: EtcdCluster): readonly { readonly name: string; readonly key: string }[] {
+  if (image?.repository === undefined || isOurRepository(image.repository)) return [];
+  return SURFACES.flatMap((port) => tls?.[port]?.crlSecretRef ?? []);
 }
 
 /** The Secret with the operator's client certificate; undefined while members use plain text. */

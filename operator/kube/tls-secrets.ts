@@ -6,7 +6,7 @@
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA, LABEL_CLUSTER } from '../api/labels.ts';
 import { sourceTlsOf } from '../api/takeover.ts';
-import { secretsOf } from '../api/tls.ts';
+import { listsForGoEtcd, secretsOf } from '../api/tls.ts';
 import { fingerprintsOf, inspect, readBundle } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
@@ -27,6 +27,7 @@ type IssueAct = KubeAct & { readonly kind: 'issueCertificate' };
 
 /** Previously trusted CAs that an abort may restore. Members and clients do not read this entry. */
 const FORMER = 'former.crt';
+const PEM_LIST = '-----BEGIN X509 CRL-----';
 
 interface Known {
   readonly resourceVersion: string;
@@ -59,7 +60,8 @@ export class TlsSecrets {
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, ObservedSecret>> {
     const { namespace = 'default', uid } = cluster.metadata;
-    const names = [...new Set([secretsOf(cluster), sourceTlsOf(cluster) ?? []].flat())];
+    const lists = listsForGoEtcd(cluster).map(({ name }) => name);
+    const names = [...new Set([secretsOf(cluster), sourceTlsOf(cluster) ?? [], lists].flat())];
     return new Map(
       await Promise.all(
         names.map(async (name): Promise<[string, ObservedSecret]> => {
@@ -188,6 +190,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
   const request = textAt(annotations, ANNOTATION_ROTATE_CA);
   const cluster = textAt(recordAt(metadata, 'labels'), LABEL_CLUSTER);
   const former = decode(data, FORMER) ?? '';
+  const pemLists = Object.keys(data).filter((name) => decode(data, name)?.includes(PEM_LIST));
   return {
     resourceVersion,
     ownerUid: textAt(owner ?? {}, 'uid'),
@@ -199,6 +202,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
       ...(request === undefined ? {} : { request }),
       ...inspect({ certificate, key, authorities }),
       former: fingerprintsOf(former),
+      ...(pemLists.length === 0 ? {} : { pemLists }),
     },
     material: { ca: authorities ?? '', cert: certificate ?? '', key: key ?? '' },
     former,

@@ -175,7 +175,7 @@ export interface EtcdClusterSpec {
       readonly crlSecretRef?: {
         /** Name. */
         readonly name: string;
-        /** Key of the list, which is PEM or DER. */
+        /** Key of the list, which is PEM or DER. Go etcd 3.6 and later read only DER. */
         readonly key: string;
       };
       /** Certificates of cert-manager. */
@@ -214,7 +214,7 @@ export interface EtcdClusterSpec {
       readonly crlSecretRef?: {
         /** Name. */
         readonly name: string;
-        /** Key of the list, which is PEM or DER. */
+        /** Key of the list, which is PEM or DER. Go etcd 3.6 and later read only DER. */
         readonly key: string;
       };
       /** Certificates of cert-manager. */

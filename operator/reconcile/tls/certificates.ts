@@ -11,11 +11,13 @@ import { isTakingOver } from '../../api/takeover.ts';
 import { formatTime } from '../../api/time.ts';
 import {
   issuedNames,
+  listsForGoEtcd,
   ROTATION_ABORTED,
   type Surface,
   secretsOf,
   tlsSecretNames,
 } from '../../api/tls.ts';
+import { compareVersions, isOurRepository } from '../../api/versions.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type {
   CertificateCopy,
@@ -213,7 +215,7 @@ export function awaitCertificates(view: ClusterView): Step | undefined {
   const templates = templatesOf(view);
   const isHeld = templates.some(({ metadata }) => problemWithIssued(view, metadata.name));
   // A problem with a source Secret explains why its copy is missing.
-  const trouble = isHeld ? problemOf(view) : undefined;
+  const trouble = isHeld ? problemOf(view) : problemWithList(view);
   if (trouble === undefined) return undefined;
   const isMoving = trouble.reason === 'CertificatesPending';
   return { actions: [], ...trouble, isMoving };
@@ -236,6 +238,8 @@ export function securedCondition(view: ClusterView): ConditionDraft | undefined 
   return { type: 'Secured', status: 'True', reason: 'CertificatesValid', message };
 }
 
+/** The tag or digest at the end of an image. */
+const TAG = /[:@][^/]*$/;
 const UNREAD: ObservedSecret = { kind: 'unknown', message: 'not read yet' };
 
 /** The first problem with the Secrets that members and the operator need. */
@@ -282,6 +286,22 @@ function problemWith({ nowMs, context, observed }: ClusterView, name: string): T
   if (!isOfClients && !certificate.names.includes(needed))
     return invalid(`tls.crt is not for ${needed}`);
   return undefined;
+}
+
+/**
+ * Go etcd refuses every client if its list is PEM. Only a swap to it waits, since another image
+ * that already runs may be ours under another name.
+ */
+function problemWithList({ cluster, observed, context }: ClusterView): Trouble | undefined {
+  const list = listsForGoEtcd(cluster).find(({ name, key }) => {
+    const seen = observed.secrets.get(name);
+    return seen?.kind === 'present' && seen.pemLists?.includes(key);
+  });
+  if (list === undefined || compareVersions(context.targetVersion, '3.6.0') < 0) return undefined;
+  const repositories = observed.pods.map(({ spec }) => spec.containers[0]?.image?.split(TAG)[0]);
+  if (!repositories.some((each) => isOurRepository(each ?? ''))) return undefined;
+  const message = `Secret ${list.name}: ${list.key} is PEM, and Go etcd reads only DER; convert it with openssl crl -outform DER`;
+  return { reason: 'SecretInvalid', message };
 }
 
 function unreadable(name: string, message: string): Trouble {

@@ -5076,7 +5076,9 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                             key:
                               type: string
-                              description: Key of the list, which is PEM or DER.
+                              description: >-
+                                Key of the list, which is PEM or DER. Go etcd 3.6 and later read
+                                only DER.
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                           required:
@@ -5183,7 +5185,9 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                             key:
                               type: string
-                              description: Key of the list, which is PEM or DER.
+                              description: >-
+                                Key of the list, which is PEM or DER. Go etcd 3.6 and later read
+                                only DER.
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                           required:
