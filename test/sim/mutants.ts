@@ -19,6 +19,7 @@ export interface Mutant {
 }
 
 const MILD = ['--mild', '--members', '3'];
+const NETWORK = 'test/sim/bad-networks';
 
 export const MUTANTS: Readonly<Record<string, Mutant>> = {
   ...ETCD_MUTANTS,
@@ -106,6 +107,34 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
     from: 'auth.restore();',
     to: '',
     flags: ['--members', '3', '--ticks', '150', '--users'],
+  },
+  'sent-write-is-repeated': {
+    what: 'a write that has left a member that is cut off ends with the status that clients repeat',
+    file: 'server/node/node.ts',
+    from: 'proposal.isUnsent && ',
+    to: '',
+    tests: NETWORK,
+  },
+  'refusal-is-always-death': {
+    what: 'followers hurry again after a false alarm',
+    file: 'server/raft/false-alarms.ts',
+    from: 'return this.#now >= this.#waryUntil;',
+    to: 'return true;',
+    tests: NETWORK,
+  },
+  'leader-change-fails-reads': {
+    what: 'reads that wait fail when the leader changes',
+    file: 'server/node/node.ts',
+    from: 'this.#foreign.forget();',
+    to: 'this.#foreign.forget(); if (before.leader !== 0n) this.#reads.failAll(new EtcdError("leaderChanged"));',
+    tests: NETWORK,
+  },
+  'log-goes-before-catch-up': {
+    what: 'the log is released as soon as a member takes entries after its snapshot',
+    file: 'server/member/peers/peer-ports.ts',
+    from: 'if (isWanted) return;',
+    to: 'if (isWanted && (state !== "replicate" || match + 1 < raft.firstIndex)) return;',
+    tests: NETWORK,
   },
   'archive-returning-leader': {
     what: 'a member that leads again goes on with the chain and the heads of its earlier term',

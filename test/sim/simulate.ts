@@ -9,6 +9,7 @@ import { KvWorkload } from './kv-workload.ts';
 import { LeaseWorkload } from './lease-workload.ts';
 import { checkLeasesEnd, OthersGoOn } from './liveness-checker.ts';
 import { MembershipWorkload } from './membership-workload.ts';
+import { checkNetworkRules, Proxies } from './network-rules.ts';
 import { startPriorities } from './priorities.ts';
 import { startQuotas } from './quota-workload.ts';
 import { drawScenario, type Scenario, type SimOptions } from './scenario.ts';
@@ -69,6 +70,8 @@ export async function simulate(options: SimOptions, hooks: SimHooks = {}): Promi
   if (options.users === true) startUsers(clients);
   startPriorities(world);
   checkLeasesEnd(world);
+  checkNetworkRules(world);
+  new Proxies(world).start();
   if (scenario.isMild) new OthersGoOn(clients).start();
   leases.start();
   watches.start();
