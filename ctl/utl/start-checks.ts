@@ -1,8 +1,10 @@
 // The checks of a start that would open something, in a form that opens nothing of a running
 // member.
+
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import type { EndpointUrl, ServerConfig } from '../../server/config/config.ts';
 import { checkListeners } from '../../server/member/sockets/check-listeners.ts';
 
@@ -45,7 +47,7 @@ export function checkPorts(config: ServerConfig): void {
 }
 
 /** Throws unless each log could be created or appended to. */
-export function checkLogFiles({ log, audit }: ServerConfig): void {
+export function checkLogFiles({ log, audit, dataDir }: ServerConfig): void {
   const files = log.outputs.map((path) => ({ path, makesFolders: log.rotation !== undefined }));
   if (audit !== undefined) files.push({ path: audit.path, makesFolders: true });
   for (const { path, makesFolders } of files.filter((file) => !STREAMS.includes(file.path))) {
@@ -58,9 +60,15 @@ export function checkLogFiles({ log, audit }: ServerConfig): void {
         throw new Error(`${place} is ${place === file ? 'a' : 'not a'} directory`);
       }
     } catch (cause) {
+      if (hasCode(cause, 'EACCES') && !isOwn(dataDir)) continue;
       throw new Error(`cannot open the log "${path}": ${messageOf(cause)}`, { cause });
     }
   }
+}
+
+/** Otherwise the member may run as another user, with other permissions. */
+function isOwn(dataDir: string): boolean {
+  return existsSync(dataDir) && statSync(dataDir).uid === process.getuid?.();
 }
 
 function clientUrlsOf(config: ServerConfig): readonly EndpointUrl[] {

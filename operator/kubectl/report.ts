@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { escapeControls, shownArguments, withoutUrlPasswords } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
-import { makeDirectoriesSync, replaceFileSync } from '../../lib/process/durable-files.ts';
+import { makeDirectoriesSync, replaceFile } from '../../lib/process/durable-files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { LABEL_CLUSTER } from '../api/labels.ts';
 import { isJson, type Json, recordAt, textAt } from '../kube/decode.ts';
@@ -51,15 +51,15 @@ export const reportCommand: Command = command(
     const given = flags.text('output');
     const directory = given === '' ? `${cluster.metadata.name}-report` : given;
     makeDirectoriesSync(directory);
-    const write = (file: string, text: string): void =>
-      replaceFileSync(join(directory, file), escapeControls(text), 0o644);
+    const write = (file: string, text: string): Promise<void> =>
+      replaceFile(join(directory, file), escapeControls(text), 0o666);
     for (const [file, read] of Object.entries(partsOf(workplace, cluster.metadata.name))) {
       // An unreadable part does not prevent writing the others.
       const found = await read().catch((error: unknown) => ({ error: messageOf(error) }));
-      write(`${file}.json`, `${JSON.stringify(withoutValues(found), undefined, 2)}\n`);
+      await write(`${file}.json`, `${JSON.stringify(withoutValues(found), undefined, 2)}\n`);
     }
     for (const member of await podNames(workplace, cluster)) {
-      write(`${member}.log`, await logText(workplace, member));
+      await write(`${member}.log`, await logText(workplace, member));
     }
     writeOut(`${directory}\n`);
   },

@@ -48,12 +48,6 @@ async function apply(deps: ResetDeps, { user, hash, createdMs }: PasswordRequest
   if (Math.abs(clock.wallMs() - createdMs) > PASSWORD_REQUEST_MS_MAX) {
     throw new Error('the request is more than an hour old');
   }
-  const names = auth.userNames();
-  if (!names.includes(user) && names.includes(user.replace(/:.*/s, ''))) {
-    throw new Error(
-      `${shownName(user)} is an existing user and a password; give --user only a name`,
-    );
-  }
   if (auth.hasNoPassword(user)) {
     throw new Error(`${shownName(user)} was added with --no-password; name a new user with --user`);
   }
