@@ -87,7 +87,7 @@ export const ETCD_MUTANTS: Readonly<Record<string, Mutant>> = {
     file: 'server/mvcc/key-index.ts',
     from: 'tombstoneAt && main === revision',
     to: 'false',
-    flags: ANY,
+    tests: 'test/server/mvcc/compaction.test.ts',
   },
   'etcd-18667': {
     what: 'a transaction that reads a compacted revision is applied where nobody waits for it',
