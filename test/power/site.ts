@@ -9,6 +9,7 @@ import { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import { invariant } from '../support/failure.ts';
 import { type FileSystemName, LoopDisk, WRITEBACKS, type Writeback } from '../support/loop-disk.ts';
+import { describe } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
 import { run } from '../support/run.ts';
 import { type Trip, Tripwire } from '../support/tripwire.ts';
@@ -233,8 +234,9 @@ export class Site {
 
   #requireNoExit(): void {
     for (const { member } of this.machines) {
-      if (member.exits.length > 0)
-        invariant(false, `${member.name} ended: ${lastLines(member.log)}`);
+      for (const exit of member.exits) {
+        invariant(false, `${member.name} ended with ${describe(exit)}\n${lastLines(member.log)}`);
+      }
     }
   }
 
