@@ -44,14 +44,13 @@ export class MemberProcess {
   readonly #child: ChildProcess;
   #log: string;
   #ready: boolean;
-  #onReady: (() => void) | undefined;
+  readonly #onReady: (() => void)[] = [];
 
   constructor(options: MemberOptions) {
     this.options = options;
     this.endpoint = `127.0.0.1:${options.clientPort}`;
     this.#log = '';
     this.#ready = false;
-    this.#onReady = undefined;
     const command = [
       ...(options.prefix ?? []),
       options.bin ?? SERVER_BIN,
@@ -98,7 +97,7 @@ export class MemberProcess {
   async ready(): Promise<void> {
     if (this.#ready) return;
     const isReady = new Promise<'ready'>((resolve) => {
-      this.#onReady = () => resolve('ready');
+      this.#onReady.push(() => resolve('ready'));
     });
     const outcome = await withTimeout(Promise.race([isReady, this.exited]), READY_TIMEOUT_MS);
     if (outcome === 'ready') return;
@@ -131,7 +130,7 @@ export class MemberProcess {
       this.#log = this.#log.slice(-LOG_CHARACTERS_KEPT);
     if (this.#ready || !this.#log.includes(READY_LINE)) return;
     this.#ready = true;
-    this.#onReady?.();
+    for (const tell of this.#onReady.splice(0)) tell();
   }
 }
 
