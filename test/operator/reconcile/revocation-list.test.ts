@@ -1,5 +1,6 @@
 // Goal: no member is swapped to a Go etcd that cannot read its revocation list. Method: a simulated
-// cluster at rest, with another image in its spec. A failure means members that refuse every client.
+// cluster at rest, with another image in its spec. A failure means members that refuse every
+// client.
 
 import { expect, it } from 'vitest';
 import { Prng } from '../../../lib/base/prng.ts';
@@ -16,8 +17,8 @@ it.each([
   const client = { auto: true, crlSecretRef: { name: 'pki', key: 'list' } };
   const world = new World({ replicas: 1, tls: { client } }, new Prng(1));
   settle(world, []);
-  world.api.editSpec((spec) => ({ ...spec, image: { repository } }));
-  const seen = world.observe(0);
+  const seen = structuredClone(world.observe(0));
+  seen.cluster.spec.image = { repository };
   const secrets = new Map(seen.secrets).set('pki', { kind: 'present', pemLists });
   const { status } = plan({ ...seen, secrets }, world.nowMs);
   const { reason, message } = findCondition(status.conditions, 'Progressing');
