@@ -10,7 +10,7 @@ import type { ClientMemory } from '../../../lib/base/client-memory.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { readFailureOf } from '../../../lib/base/errors.ts';
 import { FairQueue } from '../../../lib/base/fair-queue.ts';
-import { STEP_BYTES } from '../../../lib/base/limits.ts';
+import { STEP_BYTES, STORE_READ_BYTES } from '../../../lib/base/limits.ts';
 import { type Client, Hold, type Holder } from '../../../lib/base/memory-pool.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import type { CallStream } from './host.ts';
@@ -35,6 +35,7 @@ export class MessageFeed implements Holder {
   /** Room for the next step, or the whole of a message that is in memory. */
   readonly #room: Hold;
   readonly #order: Hold;
+  readonly #sizeBytes: number;
   #message: StreamedMessage | undefined;
   #leftBytes: number;
   /** What the client had yet to read when its pace was last looked at. */
@@ -51,6 +52,7 @@ export class MessageFeed implements Holder {
     this.target = target;
     this.#feeds = feeds;
     this.#message = message;
+    this.#sizeBytes = sizeBytes;
     this.#leftBytes = sizeBytes;
     this.#unreadBytes = sizeBytes;
     this.#room = new Hold(feeds.memory.responses, target.client);
@@ -78,15 +80,20 @@ export class MessageFeed implements Holder {
   step(clock: Clock, endMs: number): void {
     const message = this.#message;
     if (message === undefined) return;
-    if (this.#room.sizeBytes === 0 && !this.#room.take(STEP_BYTES, this.#onRoom)) return;
+    // A step ends with a whole read of the store, and many feeds may get their room at once.
+    const roomBytes = Math.min(this.#leftBytes, STEP_BYTES + STORE_READ_BYTES);
+    if (this.#room.sizeBytes === 0 && !this.#room.take(roomBytes, this.#onRoom)) return;
     this.#isQueued = false;
     const parts: Uint8Array[] = [];
+    const leftBytes = this.#leftBytes;
     const state = message.pin?.isLost ? 'lost' : this.#produce(message, parts, clock, endMs);
     if (state === 'lost' || state === 'wrongSize') {
       this.#end(state);
       return;
     }
-    if (message.pin !== undefined) this.#room.resize(0);
+    // The stream's queue counts the parts from here on.
+    const partsBytes = leftBytes - this.#leftBytes;
+    this.#room.resize(message.pin === undefined ? this.#sizeBytes - partsBytes : 0);
     const wantsMore = this.target.stream.sendParts(parts);
     if (state === 'done') this.#end(undefined);
     else if (wantsMore) this.resume();

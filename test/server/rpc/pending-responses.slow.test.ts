@@ -168,7 +168,8 @@ it('holds single values back too, when they are large and not read', async () =>
 it.each([3, 40])('drops an unread answer of %i MiB only when another waits', async (values) => {
   // Time passes fast: every tick of 100 ms counts as five seconds.
   const clock: Clock = { ...SYSTEM_CLOCK, monotonicMs: () => performance.now() * 50 };
-  const { server, url, lines, watches } = await start(MIB, values, clock);
+  // The unread answer uses up its connection's share, but not the pool.
+  const { server, url, lines, watches } = await start(3.5 * MIB, values, clock);
   const { responses } = server.memory;
   const session = await dial(url);
   open(session, '/test.Watch/Watch', VALUE.subarray(0, 1));
