@@ -53,12 +53,8 @@ export async function inspectSettings(config: ServerConfig): Promise<readonly Fi
     }),
     () => checkCertificates(config),
     ...[clientTls, peerTls].map(({ crlFile }) => () => {
-      if (crlFile === '') return [];
-      const list = Buffer.from(readPemFile(crlFile));
-      parseRevokedSerials(list);
-      return list.includes('-----BEGIN')
-        ? [`${crlFile} is PEM: convert it to DER before a swap back to Go etcd 3.6 or later`]
-        : [];
+      if (crlFile !== '') parseRevokedSerials(readPemFile(crlFile));
+      return [];
     }),
     () => {
       const time = { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER, logger: SILENT_LOGGER };
