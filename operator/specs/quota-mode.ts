@@ -21,7 +21,7 @@ export function defaultQuotaModeOf(
 ): 'in-use' | undefined {
   const { spec, status } = cluster;
   const isMarked = ({ metadata }: Pod | EtcdCluster): boolean =>
-    metadata.annotations?.[ANNOTATION_QUOTA_MODE] === 'in-use';
+    metadata?.annotations?.[ANNOTATION_QUOTA_MODE] === 'in-use';
   if (status?.defaultQuotaMode === 'in-use' || [cluster, ...pods].some(isMarked)) return 'in-use';
   const { takeover, adoptVolumes = false } = spec.bootstrap ?? {};
   const isNew = pods.length === 0 && status?.clusterID === undefined;
