@@ -66,14 +66,23 @@ export async function withDatabaseOf<Result>(
   dataDir: string,
   use: (file: string) => Promise<Result>,
 ): Promise<Result> {
-  const scratch = mkdtempSync(join(tmpdir(), 'etcdutl-'));
+  // Created on first use: a restored directory needs none, and /tmp may be read-only.
+  let scratch: string | undefined;
+  const target: Target = {
+    get scratch(): string {
+      scratch ??= mkdtempSync(join(tmpdir(), 'etcdutl-'));
+      return scratch;
+    },
+    get file(): string {
+      return join(this.scratch, 'db');
+    },
+  };
   try {
-    const target = { scratch, file: join(scratch, 'db') };
     const { file } = await readMember(dataPaths(dataDir), target);
-    if (file === target.file) addHash(file);
+    if (scratch !== undefined) addHash(file);
     return await use(file);
   } finally {
-    rmSync(scratch, { recursive: true, force: true });
+    if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
   }
 }
 
