@@ -31,7 +31,7 @@ export const ETCD_MUTANTS: Readonly<Record<string, Mutant>> = {
     file: 'server/auth/auth-store.ts',
     from: 'this.#rightsOfUsers.clear();',
     to: '',
-    flags: [...ANY, '--users'],
+    flags: [...ANY, '--mild', '--users'],
   },
   'etcd-14685': {
     what: 'background work commits applied entries without their consistent index',
@@ -43,8 +43,8 @@ export const ETCD_MUTANTS: Readonly<Record<string, Mutant>> = {
   'etcd-15220': {
     what: 'a requested progress notification overtakes events',
     file: 'server/mvcc/watch-stream.ts',
-    from: 'this.syncedCount < this.#watchers.size',
-    to: 'false',
+    from: 'this.syncedCount < this.#watchers.size) return;',
+    to: 'false) return;',
     flags: ANY,
   },
   'etcd-15271': {
