@@ -19,8 +19,8 @@ export class Cgroup {
     mkdirSync(join(this.#path, 'member'), { recursive: true });
     this.#isV1 = existsSync(join(this.#path, 'memory.limit_in_bytes'));
     writeFileSync(this.#file('memory.limit_in_bytes', 'memory.max'), String(limitBytes));
-    // Version 1 counts sockets only once they have a limit, and apart from the other memory.
-    const sockets = join(this.#path, 'memory.kmem.tcp.limit_in_bytes');
+    // Version 1 counts sockets apart, and only if the process's own cgroup has a limit for them.
+    const sockets = join(this.#path, 'member/memory.kmem.tcp.limit_in_bytes');
     if (existsSync(sockets)) writeFileSync(sockets, String(limitBytes));
     const swap = this.#file('memory.swappiness', 'memory.swap.max');
     if (existsSync(swap)) writeFileSync(swap, '0');
