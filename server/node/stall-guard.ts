@@ -120,15 +120,12 @@ export class StallGuard {
 
   #handOver(reason: 'stalled' | 'slow'): boolean {
     const { raft, logger } = this.#deps;
-    const { id: self, members, committed } = raft.status();
-    const [next] = members
-      .filter(({ id, isLearner, recentActive }) => id !== self && !isLearner && recentActive)
-      .sort((a, b) => raft.priorities.compare(a.id, b.id) || b.match - a.match)
-      .sort((a, b) => Number(a.match < committed) - Number(b.match < committed));
+    const active = raft.status().members.filter(({ recentActive }) => recentActive);
+    const next = raft.successorAmong(active.map(({ id }) => id));
     if (next === undefined) return false;
     logger.warn(`handing over leadership because the disk is ${reason}`, {
-      'transferee-member-id': next.id.toString(16),
+      'transferee-member-id': next.toString(16),
     });
-    return raft.transferLeadership(next.id);
+    return raft.transferLeadership(next);
   }
 }

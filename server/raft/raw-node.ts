@@ -133,16 +133,28 @@ export class RawNode {
   }
 
   /**
-   * If this member leads, hands over to the voter among `ids` that lacks the least. Proposals are
-   * dropped until that one has caught up, which it cannot if it needs a damaged leader's snapshot.
+   * The other voter among `ids` that should take over from this leader. Proposals are dropped until
+   * it has caught up, so it is the one that lacks the least. Then priority decides, then the longer
+   * log, and last the order of `ids`.
    */
-  handOver(ids: readonly MemberId[]): boolean {
-    const { role, members, log } = this.#core;
-    const [next] = ids
+  successorAmong(ids: readonly MemberId[]): MemberId | undefined {
+    const { id: self, role, members, log, priorities } = this.#core;
+    if (role !== 'leader') return undefined;
+    return ids
       .flatMap((id) => members.find(id) ?? [])
-      .filter(({ isLearner }) => !isLearner)
-      .sort((a, b) => Math.min(b.match, log.committed) - Math.min(a.match, log.committed));
-    return role === 'leader' && next !== undefined && this.transferLeadership(next.id);
+      .filter(({ id, isLearner }) => id !== self && !isLearner)
+      .sort(
+        (a, b) =>
+          Math.min(b.match, log.committed) - Math.min(a.match, log.committed) ||
+          priorities.compare(a.id, b.id) ||
+          b.match - a.match,
+      )[0]?.id;
+  }
+
+  /** False if this member does not lead, or no voter among `ids` can take over. */
+  handOver(ids: readonly MemberId[]): boolean {
+    const next = this.successorAmong(ids);
+    return next !== undefined && this.transferLeadership(next);
   }
 
   /** Hands leadership to `to`, or asks the leader to. False when that cannot be tried. */

@@ -251,14 +251,13 @@ class SpaceDuties {
     const { raft, node } = this.#member;
     if (successors.length === 0 || raft.leadingTerm === 0) return;
     const { members, committed } = raft.status();
-    const [next] = members
-      .filter(({ id, match }) => successors.includes(id) && match >= committed)
-      .sort((a, b) => raft.priorities.compare(a.id, b.id) || b.match - a.match);
+    const ready = members.filter(({ id, match }) => successors.includes(id) && match >= committed);
+    const next = raft.successorAmong(ready.map(({ id }) => id));
     if (next === undefined || !this.#takeTurn('handOver', SPACE_RETRY_MS)) return;
     this.#hooks.logger.warn('handing over leadership because the disk is nearly full', {
-      'transferee-member-id': formatId(next.id),
+      'transferee-member-id': formatId(next),
     });
-    raft.transferLeadership(next.id);
+    raft.transferLeadership(next);
     node.wake();
   }
 

@@ -13,9 +13,8 @@ import {
 import type { Parts } from '../parts/member-parts.ts';
 
 /**
- * Transfers leadership so that writes do not pause for an election timeout. Voters are preferred by
- * being caught up, then by priority, then by the age of their connection. Resolves on success, if
- * there is no candidate, or after HAND_OVER_MS.
+ * Transfers leadership so that writes do not pause for an election timeout. Among equal voters, the
+ * oldest connection wins. Resolves on success, if there is no candidate, or after HAND_OVER_MS.
  */
 export async function handOver(
   { node, raft, membership, host }: Parts<'node' | 'raft' | 'membership' | 'host'>,
@@ -23,25 +22,21 @@ export async function handOver(
   logger: Logger,
 ): Promise<void> {
   if (!node.isLeader) return;
-  const { members, committed } = raft.status();
-  // A voter whose disk is stalled is connected, but cannot take over.
-  const isBehind = (id: bigint): number =>
-    Number(members.some((member) => member.id === id && member.match < committed));
-  const target = membership
+  const connected = membership
     .voters()
-    .filter(({ id }) => id !== membership.localId && activeSinceMs(id) !== undefined)
-    .sort((a, b) => (activeSinceMs(a.id) ?? 0) - (activeSinceMs(b.id) ?? 0))
-    .sort((a, b) => raft.priorities.compare(a.id, b.id))
-    .sort((a, b) => isBehind(a.id) - isBehind(b.id))[0];
+    .map(({ id }) => id)
+    .filter((id) => activeSinceMs(id) !== undefined)
+    .sort((a, b) => (activeSinceMs(a) ?? 0) - (activeSinceMs(b) ?? 0));
+  const target = raft.successorAmong(connected);
   if (target === undefined) return;
   logger.info('leadership transfer starting', {
     'current-leader-member-id': membership.localId.toString(16),
-    'transferee-member-id': target.id.toString(16),
+    'transferee-member-id': target.toString(16),
   });
-  raft.transferLeadership(target.id);
+  raft.transferLeadership(target);
   node.wake();
   const deadlineMs = host.clock.monotonicMs() + HAND_OVER_MS;
-  while (node.leader !== target.id && host.clock.monotonicMs() < deadlineMs) {
+  while (node.leader !== target && host.clock.monotonicMs() < deadlineMs) {
     await wait(host.scheduler, HAND_OVER_POLL_MS);
   }
   logger.info('leadership transfer finished', {

@@ -239,3 +239,49 @@ it('says in the log who leads, in the words people look for', () => {
     'raft.node: 1 elected leader 1 at term 2',
   ]);
 });
+
+describe('the successor of a leader', () => {
+  function led() {
+    const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
+    cluster.elect(1);
+    return { cluster, node: cluster.get(1).node };
+  }
+
+  it('is the first of equal voters, and never the leader itself or an unknown member', () => {
+    const { node } = led();
+    expect(node.successorAmong([1n, 9n, 3n, 2n])).toBe(3n);
+    expect(node.successorAmong([1n, 9n])).toBeUndefined();
+  });
+
+  it('has the highest priority among those that lack nothing', () => {
+    const { cluster, node } = led();
+    node.priorities.set(4n, 1);
+    node.priorities.set(5n, 2);
+    expect(node.successorAmong([2n, 4n, 5n])).toBe(5n);
+    cluster.partition([1, 2, 3, 4], [5]);
+    cluster.propose(1, 'a');
+    cluster.settle();
+    expect(node.successorAmong([2n, 4n, 5n])).toBe(4n);
+  });
+
+  it('lacks the least when all are behind, whatever their priority', () => {
+    const { cluster, node } = led();
+    node.priorities.set(5n, 2);
+    for (const away of [[5], [4, 5]]) {
+      cluster.partition(
+        [1, 2, 3, 4].filter((id) => !away.includes(id)),
+        away,
+      );
+      cluster.propose(1, 'a');
+      cluster.settle();
+    }
+    expect(node.successorAmong([5n, 4n])).toBe(4n);
+  });
+
+  it('is not chosen by a follower', () => {
+    const { cluster } = led();
+    expect(cluster.get(2).node.handOver([3n])).toBe(false);
+    cluster.settle();
+    expect(cluster.get(1).node.role).toBe('leader');
+  });
+});
