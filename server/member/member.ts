@@ -45,7 +45,7 @@ import type { MemberEdges } from './parts/member-edges.ts';
 import { timeOf } from './parts/member-host.ts';
 import type { MemberParts, Parts } from './parts/member-parts.ts';
 import type { MemberStorage } from './parts/member-storage.ts';
-import { findMemoryBudget, logMemoryBudget, logSharesOf } from './parts/memory-limit.ts';
+import { findMemoryBudget, logMemoryBudget } from './parts/memory-limit.ts';
 import { createRaftMembership, type MembershipListener } from './parts/raft-membership.ts';
 import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
 
@@ -118,7 +118,9 @@ export async function createMember(
   const replicated = { store, lessor, alarms, auth, membership, v2, v2Traffic };
   const opened = { ...given, ...replicated };
   const raft = createRaft(opened, logging.logger('raft/raw-node.ts'));
-  const snapshots = createSnapshotKeeper({ ...opened, raft }, logging, hooks);
+  const { raftLogBytes, catchUpBytes } = findMemoryBudget(config);
+  const logShares = { raftLogBytes, catchUpBytes };
+  const snapshots = createSnapshotKeeper({ ...opened, raft, logShares }, logging, hooks);
   // The process may have died between lowering the version and discarding the earlier history.
   if (membership.downgrade.enabled) snapshots.forgetHistory();
   const exports = storage.databases.openExports(logging.logger('storage/snapshot-export.ts'));
@@ -127,6 +129,7 @@ export async function createMember(
     ...opened,
     raft,
     snapshots,
+    logShares,
     exports,
     recentLog,
     archive: { problem: () => undefined },
@@ -354,7 +357,7 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
         4 * config.maxRequestBytes,
       ),
       // The entries in flight come on top.
-      backlogBytesMax: () => logSharesOf(config).catchUpBytes / 2,
+      backlogBytesMax: () => base.logShares.catchUpBytes / 2,
       quotaBytes: config.quotaBackendBytes,
       persistLeaseCheckpoints: () =>
         config.features.leaseCheckpointPersist ||
@@ -408,10 +411,11 @@ function createCompactor(
 }
 
 function createSnapshotKeeper(
-  { config, host, storage, membership, v2, raft }: Opened & Parts<'membership' | 'v2' | 'raft'>,
+  parts: Opened & Parts<'membership' | 'v2' | 'raft' | 'logShares'>,
   logging: Logging,
   hooks: MemberHooks,
 ): SnapshotKeeper {
+  const { config, host, storage, membership, v2, raft, logShares } = parts;
   const { backend, snapshots, wal } = storage;
   return new SnapshotKeeper(
     {
@@ -439,7 +443,7 @@ function createSnapshotKeeper(
       entriesPerSnapshot: config.snapshotCount,
       catchupEntries: config.snapshotCatchupEntries,
       lastIndex: storage.snapshotIndex,
-      memory: logSharesOf(config),
+      memory: logShares,
     },
     hooks.onFatal,
   );

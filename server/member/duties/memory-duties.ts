@@ -11,12 +11,13 @@ import {
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { MEMORY_LOOK_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
-import { findMemoryBudget, logSharesOf } from '../parts/memory-limit.ts';
+import { findMemoryBudget } from '../parts/memory-limit.ts';
 
 export function startMemoryDuties(
-  { config, host, storage, store }: Parts<'config' | 'host' | 'storage' | 'store'>,
+  member: Parts<'config' | 'host' | 'storage' | 'store' | 'logShares'>,
   logger: Logger,
 ): Cancel {
+  const { config, host, storage, store, logShares } = member;
   // A member in memory holds its values too, which no budget covers.
   const { files } = storage;
   if (files === undefined) return () => undefined;
@@ -28,14 +29,14 @@ export function startMemoryDuties(
   let warnedBytes = Math.max(budget.limitBytes, MEMORY_LIMIT_BYTES_MIN);
   const look = (): void => {
     const indexBytes = store.index.memoryBytes + files.backend.memoryBytes();
-    Object.assign(logSharesOf(config), fitShares(budget, { indexBytes, unused }));
+    Object.assign(logShares, fitShares(budget, { indexBytes, unused }));
     const neededBytes = neededLimitBytes(budget, { indexBytes, unused });
     if (neededBytes <= warnedBytes) return;
     warnedBytes = neededBytes;
     logger.warn('the store needs a higher memory limit; the member may be killed under load', {
       'memory-limit-bytes': budget.limitBytes,
       'needed-bytes': neededBytes,
-      'index-bytes': indexBytes,
+      'store-bytes': indexBytes,
     });
   };
   look();

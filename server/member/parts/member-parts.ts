@@ -1,6 +1,7 @@
 // The interfaces of the parts that a member consists of.
 
 import type { ArchiveProblem } from '../../../lib/base/member-report.ts';
+import type { LogShares } from '../../../lib/base/memory-budget.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { AlarmStore } from '../../alarm/alarm-store.ts';
 import type { RecentLog } from '../../archive/recent-log.ts';
@@ -47,6 +48,8 @@ export interface MemberParts {
   readonly watchPump: WatchPump;
   readonly indexKeeper: IndexKeeper;
   readonly snapshots: SnapshotKeeper;
+  /** duties/memory-duties.ts changes them in place. */
+  readonly logShares: LogShares;
   readonly exports: DatabaseExports;
   readonly changes: ClusterChanges;
   /** Undefined without --archive-url. */

@@ -3,7 +3,6 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import {
-  type LogShares,
   MEMORY_LIMIT_BYTES_MIN,
   type MemoryBudget,
   memoryBudgetOf,
@@ -15,23 +14,12 @@ import { memoryVolumeBytes, systemMemoryBytes } from '../../host/memory-limit.ts
 import { DISK_PER_QUOTA, LOG_DISK_BYTES } from './limits.ts';
 
 const budgets = new WeakMap<ServerConfig, MemoryBudget>();
-const logShares = new WeakMap<ServerConfig, LogShares>();
 
 export function findMemoryBudget(config: ServerConfig): MemoryBudget {
   const budget =
     budgets.get(config) ?? memoryBudgetOf(totalBytes(config) - reservedForFiles(config));
   budgets.set(config, budget);
   return budget;
-}
-
-/** One object for each member, which duties/memory-duties.ts keeps up to date. */
-export function logSharesOf(config: ServerConfig): LogShares {
-  const known = logShares.get(config);
-  if (known !== undefined) return known;
-  const { raftLogBytes, catchUpBytes } = findMemoryBudget(config);
-  const shares = { raftLogBytes, catchUpBytes };
-  logShares.set(config, shares);
-  return shares;
 }
 
 /** For the entry point of a tool, which the operator runs under the limit of a member. */
