@@ -127,7 +127,7 @@ export class RunningServer {
       closing ??= new Promise((resolve) => storage.wal.close(resolve));
       return closing;
     };
-    await life.start({ name: 'log', phase: 'log', start: nothing, close: closeLog });
+    await life.onStop({ name: 'log', phase: 'log', close: closeLog });
     const parts = { ...base, metrics, tokens, storage };
     const hooks = { network: this.#network(), onFatal, openRecentLog: edges.openRecentLog };
     const member = await life.start({
@@ -179,14 +179,9 @@ export class RunningServer {
     const [life, logger] = [this.#life, this.#logger];
     const fields = { name: config.name, 'data-dir': config.dataDir };
     const atStop = (name: string, phase: Phase, stop: () => unknown): Promise<void> =>
-      life.start({ name, phase, start: nothing, stop });
+      life.onStop({ name, phase, stop });
     await atStop('index checkpoint', 'store', () => indexKeeper.stop(this.#stoppingSinceMs));
-    await life.start({
-      name: 'exports',
-      phase: 'log',
-      start: nothing,
-      close: () => exports.stop(),
-    });
+    await life.onStop({ name: 'exports', phase: 'log', close: () => exports.stop() });
     await atStop('leadership', 'leadership', async () => {
       if (this.#removal === 'none') await handOver(member, links.activeSinceMs, logger);
     });
@@ -249,7 +244,7 @@ export class RunningServer {
       const close = (): void => duties.stop();
       life.start({ name: 'cluster duties', phase: 'duties', start, close }).catch(reject);
     });
-    checks.start();
+    await life.start({ name: 'periodic checks', phase: 'duties', start: () => checks.start() });
     await checks.whenRecovered();
   }
 
@@ -260,8 +255,14 @@ export class RunningServer {
       member.host.openDirectory?.(member.config).takePasswordRequest?.(),
     );
     await this.#repeat('priority', () => startPriorityDuties(member), 'upkeep');
-    member.indexKeeper.start();
-    member.storage.upgrade?.().catch((error: unknown) => this.#fail(error));
+    const { indexKeeper, storage } = member;
+    const life = this.#life;
+    await life.start({ name: 'index keeper', phase: 'upkeep', start: () => indexKeeper.start() });
+    await life.start({
+      name: 'store upgrade',
+      phase: 'upkeep',
+      start: () => void storage.upgrade?.().catch((error: unknown) => this.#fail(error)),
+    });
     await links.serve();
     this.#repair.served();
   }

@@ -38,7 +38,7 @@ const PLOTS: Record<string, Plot> = {
       machine.store.damage = { ...machine.store.damage, isCold: false };
       await world.run(2 * SECOND_US);
     },
-    last: 'start log',
+    last: 'start node',
     among: ['repair: before the download', 'disk write', 'repair: before moving the copy in'],
   },
 };

@@ -52,17 +52,14 @@ export class Lifecycle {
 
   /** Never resolves once the member stops, so that the components after it do not start. */
   async start<T>(component: Component<T>): Promise<T> {
-    const { name, phase, start, close, stop = close, halt = close } = component;
     if (this.#isEnding) return await never();
-    this.#onStep(`start ${name}`);
-    const value = await start();
-    const started = { name, phase, stop: () => stop?.(value), halt: () => halt?.(value) };
-    if (!this.#isEnding) {
-      this.#started.unshift(started);
-      return value;
-    }
-    await (this.#isHalted ? started.halt() : started.stop());
-    return await never();
+    this.#onStep(`start ${component.name}`);
+    return await this.#keep(component, await component.start());
+  }
+
+  /** For what exists already. If the member stops by now, so does this, and it never resolves. */
+  onStop(component: Omit<Component<void>, 'start'>): Promise<void> {
+    return this.#keep(component, undefined);
   }
 
   stop(): Promise<void> {
@@ -81,6 +78,17 @@ export class Lifecycle {
 
   get #isEnding(): boolean {
     return this.#stopping !== undefined || this.#isHalted;
+  }
+
+  async #keep<T>(component: Omit<Component<T>, 'start'>, value: T): Promise<T> {
+    const { name, phase, close, stop = close, halt = close } = component;
+    const started = { name, phase, stop: () => stop?.(value), halt: () => halt?.(value) };
+    if (!this.#isEnding) {
+      this.#started.unshift(started);
+      return value;
+    }
+    await (this.#isHalted ? started.halt() : started.stop());
+    return await never();
   }
 
   async #stop(): Promise<void> {

@@ -158,8 +158,7 @@ class MemberSockets {
   async openPeers(): Promise<void> {
     const { config, logging, life } = this.#context;
     const { member, network, services } = this.#served;
-    const close = (): void => services.close();
-    await life.start({ name: 'services', phase: 'clients', start: () => undefined, close });
+    await life.onStop({ name: 'services', phase: 'clients', close: () => services.close() });
     logPeerCertificate(config, member.registry);
     const { urls } = await life.start({
       name: 'peer listeners',
