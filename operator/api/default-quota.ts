@@ -6,13 +6,16 @@ import type { EtcdCluster } from './etcd-cluster.ts';
 import { QUOTA_BYTES_DEFAULT, VOLUME_RESERVE_BYTES } from './limits.ts';
 import { parseQuantity, quantityOf } from './quantity.ts';
 
-/** In status.defaultQuota while planning: etcd's own default, although the cluster looks new. */
-export const NO_DEFAULT_QUOTA = '0';
+/**
+ * As in etcd's flag, a quota of 0 means etcd's default. The planner puts it in status.defaultQuota
+ * of a cluster that looks new but has run without a quota. It is never stored.
+ */
+export const ETCD_DEFAULT_QUOTA = '0';
 
 /** Undefined where the user has set a quota, or etcd's own default applies. */
 export function defaultQuota(cluster: EtcdCluster): string | undefined {
   const { spec, status } = cluster;
-  if (hasOwnQuota(cluster) || status?.defaultQuota === NO_DEFAULT_QUOTA) return undefined;
+  if (hasOwnQuota(cluster) || status?.defaultQuota === ETCD_DEFAULT_QUOTA) return undefined;
   const { restore, takeover, adoptVolumes = false } = spec.bootstrap ?? {};
   const startsEmpty = (restore ?? takeover) === undefined && !adoptVolumes;
   if (status?.defaultQuota !== undefined || status?.clusterID !== undefined || !startsEmpty)

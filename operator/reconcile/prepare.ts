@@ -1,7 +1,7 @@
 // Sanitizes the observed state for planning: a valid spec, no times in the future, and no members
 // from another cluster.
 
-import { defaultQuota, NO_DEFAULT_QUOTA } from '../api/default-quota.ts';
+import { defaultQuota, ETCD_DEFAULT_QUOTA } from '../api/default-quota.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { quantityOf } from '../api/quantity.ts';
 import { withValidSpec } from '../api/valid-spec.ts';
@@ -36,6 +36,6 @@ function withQuotaOfPods(
   const bytes = /--quota-backend-bytes=(\d+)/.exec(args.join(' '))?.[1];
   return {
     ...status,
-    defaultQuota: bytes === undefined ? NO_DEFAULT_QUOTA : quantityOf(Number(bytes)),
+    defaultQuota: bytes === undefined ? ETCD_DEFAULT_QUOTA : quantityOf(Number(bytes)),
   };
 }
