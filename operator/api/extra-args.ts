@@ -1,6 +1,7 @@
 // Validation rules for options.extraArgs. Flags must exist in the running etcd version, have
 // parsable values, and not override settings that the operator relies on. An unknown flag makes a
 // member exit at startup.
+import { GATE_FLAGS, GRADUATED_FLAGS } from '../../lib/base/experimental-flags.ts';
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import { ETCD_FLAGS } from './gen/etcd-flags.ts';
 import type { Rule } from './rule.ts';
@@ -50,54 +51,17 @@ const optionText = Object.entries(OPTION_FLAGS)
  * Flags of 3.5 and 3.6 that 3.7 lacks, excluding denied ones. etcd: server/embed/config.go of each.
  */
 const UNTIL_3_6: readonly string[] = [
-  'experimental-bootstrap-defrag-threshold-megabytes',
-  'experimental-compact-hash-check-enabled',
-  'experimental-compact-hash-check-time',
-  'experimental-compaction-batch-limit',
-  'experimental-compaction-sleep-interval',
-  'experimental-corrupt-check-time',
-  'experimental-distributed-tracing-address',
-  'experimental-distributed-tracing-instance-id',
-  'experimental-distributed-tracing-sampling-rate',
-  'experimental-distributed-tracing-service-name',
-  'experimental-downgrade-check-time',
-  'experimental-enable-distributed-tracing',
-  'experimental-enable-lease-checkpoint',
-  'experimental-enable-lease-checkpoint-persist',
-  'experimental-initial-corrupt-check',
-  'experimental-memory-mlock',
-  'experimental-peer-skip-client-san-verification',
-  'experimental-snapshot-catchup-entries',
-  'experimental-stop-grpc-service-on-defrag',
-  'experimental-txn-mode-write-with-shared-buffer',
-  'experimental-warning-apply-duration',
-  'experimental-warning-unary-request-duration',
-  'experimental-watch-progress-notify-interval',
-];
+  ...GRADUATED_FLAGS.map((name) => `experimental-${name}`),
+  ...GATE_FLAGS.keys(),
+].sort();
 
 /** Flags that came with 3.6. */
 const SINCE_3_6: readonly string[] = [
-  'bootstrap-defrag-threshold-megabytes',
-  'compact-hash-check-time',
-  'compaction-batch-limit',
-  'compaction-sleep-interval',
-  'corrupt-check-time',
-  'distributed-tracing-address',
-  'distributed-tracing-instance-id',
-  'distributed-tracing-sampling-rate',
-  'distributed-tracing-service-name',
-  'downgrade-check-time',
-  'enable-distributed-tracing',
+  ...GRADUATED_FLAGS,
   'feature-gates',
   'log-format',
   'max-learners',
-  'memory-mlock',
-  'peer-skip-client-san-verification',
-  'snapshot-catchup-entries',
-  'warning-apply-duration',
-  'warning-unary-request-duration',
-  'watch-progress-notify-interval',
-];
+].sort();
 
 const FORM_PATTERN = '^--[a-z][a-z0-9-]*(=.*)?$';
 const KNOWN_PATTERN = knownPattern();

@@ -2,6 +2,7 @@
 // accepted as flags, variables and keys of a file, and translated with one warning each, so that a
 // member starts with the settings that kubeadm, Talos or RKE2 wrote for the older release.
 import { must } from '../../lib/base/assert.ts';
+import { GATE_FLAGS, GRADUATED_FLAGS } from '../../lib/base/experimental-flags.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import type { FlagKind } from './flag-table.ts';
 import { FLAGS, type Flag, type FlagValue } from './flag-values.ts';
@@ -11,24 +12,8 @@ const EXPERIMENTAL = 'experimental-';
 /** Current flags that used to have the "experimental-" prefix. */
 const RENAMED: readonly string[] = [
   'backend-bbolt-freelist-type',
-  'bootstrap-defrag-threshold-megabytes',
-  'compact-hash-check-time',
-  'compaction-batch-limit',
-  'compaction-sleep-interval',
-  'corrupt-check-time',
-  'distributed-tracing-address',
-  'distributed-tracing-instance-id',
-  'distributed-tracing-sampling-rate',
-  'distributed-tracing-service-name',
-  'downgrade-check-time',
-  'enable-distributed-tracing',
   'max-learners',
-  'memory-mlock',
-  'peer-skip-client-san-verification',
-  'snapshot-catchup-entries',
-  'warning-apply-duration',
-  'warning-unary-request-duration',
-  'watch-progress-notify-interval',
+  ...GRADUATED_FLAGS,
 ];
 
 /** Maps old names to current names. */
@@ -36,16 +21,6 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map([
   ...RENAMED.map((name) => [`${EXPERIMENTAL}${name}`, name] as const),
   // etcd: the key of the file is spelled differently from the flag.
   ['experimental-snapshot-catch-up-entries', 'snapshot-catchup-entries'],
-]);
-
-/** Switches that became feature gates. */
-const GATES: ReadonlyMap<string, string> = new Map([
-  ['experimental-compact-hash-check-enabled', 'CompactHashCheck'],
-  ['experimental-enable-lease-checkpoint', 'LeaseCheckpoint'],
-  ['experimental-enable-lease-checkpoint-persist', 'LeaseCheckpointPersist'],
-  ['experimental-initial-corrupt-check', 'InitialCorruptCheck'],
-  ['experimental-stop-grpc-service-on-defrag', 'StopGRPCServiceOnDefrag'],
-  ['experimental-txn-mode-write-with-shared-buffer', 'TxnModeWriteWithSharedBuffer'],
 ]);
 
 /**
@@ -73,7 +48,7 @@ const UNUSED: readonly string[] = [
 export const ACCEPTED_FLAGS: ReadonlyMap<string, Flag> = new Map([
   ...FLAGS,
   ...[...REPLACEMENTS].map(([old, name]) => oldFlag(old, must(FLAGS.get(name), name).kind)),
-  ...[...GATES.keys()].map((old) => oldFlag(old, 'bool')),
+  ...[...GATE_FLAGS.keys()].map((old) => oldFlag(old, 'bool')),
   ...[...REMOVED.keys(), ...UNUSED].map((old) => oldFlag(old, 'string')),
 ]);
 
@@ -110,7 +85,7 @@ export function translateOldFlags(
 /** The given old setting from which `name` has its value. */
 export function oldNameOf(name: string, given: ReadonlyMap<string, FlagValue>): string {
   const isSource = (old: string): boolean =>
-    REPLACEMENTS.get(old) === name || (name === 'feature-gates' && GATES.has(old));
+    REPLACEMENTS.get(old) === name || (name === 'feature-gates' && GATE_FLAGS.has(old));
   return [...given.keys()].find(isSource) ?? name;
 }
 
@@ -125,7 +100,7 @@ function takeOver(
     if (!isOverridden) values.set(name, value);
     return { replacement: `--${name}`, isOverridden };
   }
-  const gate = GATES.get(old);
+  const gate = GATE_FLAGS.get(old);
   if (gate === undefined) return undefined;
   const gates = String(values.get('feature-gates') ?? '');
   const named = gates.split(',').findLast((part) => part.split('=')[0]?.trim() === gate);
