@@ -11,11 +11,11 @@ import { KEY_BUCKET, META_BUCKET } from '../../ctl/utl/revision-record.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { RevisionKeyScratch } from '../../lib/base/revision-key.ts';
 import { writeBboltFile } from '../../server/storage/bbolt/bbolt-writer.ts';
-import { MemoryBackend } from '../support/memory-backend.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 import { hashKv, openStore, put, remove } from '../support/mvcc-harness.ts';
 
 it('hashes a file in parts as the store hashes itself, and reads it in small batches', async () => {
-  const backend = new MemoryBackend();
+  const backend = new SimBackend();
   const store = openStore(backend);
   for (let i = 0; i < 900; i++) {
     put(store, `k${(i * 7) % 400}`, 'v'.repeat(10 * i));

@@ -21,7 +21,7 @@ import {
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { temporaryDirectory } from '../server/storage/rocks/temporary-store.ts';
 import { MemoryFileSystem } from '../server/storage/wal/memory-file-system.ts';
-import { MemoryBackend } from '../support/memory-backend.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 import { MemoryCheckpoint } from '../support/memory-checkpoint.ts';
 import { openStore, put } from '../support/mvcc-harness.ts';
 
@@ -144,7 +144,7 @@ it('a segment of the archive is right or refused', () => {
 });
 
 it('an index checkpoint is right or not used', async () => {
-  const store = openStore(new MemoryBackend());
+  const store = openStore(new SimBackend());
   for (let i = 0; i < 1000; i++) put(store, `key ${i % 700}`, 'value');
   const directory = await temporaryDirectory();
   const file = await CheckpointFile.begin(directory);

@@ -14,7 +14,7 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import type { CheckpointJob } from '../../server/mvcc/index-checkpoint.ts';
 import { RevisionColumns } from '../../server/mvcc/revision-columns.ts';
 import { MvccStore } from '../../server/mvcc/store.ts';
-import { MemoryBackend } from '../support/memory-backend.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 import { MemoryCheckpoint } from '../support/memory-checkpoint.ts';
 import { openStore, type PlainKeyValue, plain } from '../support/mvcc-harness.ts';
 
@@ -33,7 +33,7 @@ const EMPTY_STATE: ModelState = { revision: 1, compacted: -1, at: [new Map(), ne
 let used = 0;
 
 class World {
-  backend = new MemoryBackend();
+  backend = new SimBackend();
   store: MvccStore = openStore(this.backend, { valueCacheBytes: 200 });
   state: ModelState = EMPTY_STATE;
   committed: ModelState = EMPTY_STATE;

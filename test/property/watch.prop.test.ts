@@ -12,7 +12,7 @@ import { HELD_WATCHERS_MIN } from '../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
 import type { WatchStream } from '../../server/mvcc/watch-stream.ts';
 import type { WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
-import { MemoryBackend } from '../support/memory-backend.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 import { openStore, plain } from '../support/mvcc-harness.ts';
 
 interface HistoryEvent {
@@ -69,7 +69,7 @@ class Client {
 }
 
 class World {
-  backend = new MemoryBackend();
+  backend = new SimBackend();
   readonly store = openStore(this.backend, { valueCacheBytes: 300 });
   readonly history: HistoryEvent[] = [];
   readonly live = new Map<string, string>();

@@ -1,6 +1,6 @@
-// The store of a simulated member. It keeps apart what is staged, what was committed and what
-// is on the platter: the end of the process loses the first, a power failure also a suffix of the
-// batches not synced yet.
+// The store of a simulated member, and of unit tests. It keeps apart what is staged, what was
+// committed and what is on the platter: the end of the process loses the first, a power failure
+// also a suffix of the batches not synced yet.
 
 import type { Backend, MetaBucket, RevisionRecord } from '../../lib/base/backend.ts';
 import { Prng } from '../../lib/base/prng.ts';
@@ -135,7 +135,7 @@ export class SimBackend implements Backend {
   readonly #waiters: (() => void)[] = [];
 
   /** Without a process, nothing crashes. */
-  constructor(disk: StoreDisk, process: Owner = { crashPoint: () => undefined }) {
+  constructor(disk: StoreDisk = new StoreDisk(), process: Owner = { crashPoint: () => undefined }) {
     this.#process = process;
     this.#disk = disk;
     if (this.#disk.isMissing) throw new StoreOpenError('unreadable', 'CURRENT is missing');
@@ -256,6 +256,25 @@ export class SimBackend implements Backend {
 
   sizeInUseBytes(): number {
     return this.#image.sizeBytes;
+  }
+
+  /** All records as reads see them. */
+  records(): readonly RevisionRecord[] {
+    return this.#image.scan(0, 0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+  }
+
+  /** Loses what was not committed, as the end of the process does. */
+  crash(): void {
+    this.#image = this.#disk.open();
+    this.#staged = [];
+    this.#disk.undoLostGarbage();
+  }
+
+  /** An independent copy of what a crash would leave, which is also what a snapshot carries. */
+  lost(): SimBackend {
+    const disk = new StoreDisk();
+    disk.replace(this.#disk.open());
+    return new SimBackend(disk);
   }
 
   /** Goes on with another database, received from the leader. */

@@ -25,13 +25,13 @@ import { AuthStore } from '../../server/auth/auth-store.ts';
 import type { Identity } from '../../server/auth/types.ts';
 import { Lessor } from '../../server/lease/lessor.ts';
 import type { MvccOptions, MvccStore } from '../../server/mvcc/store.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 import { ToldTokens } from './auth-harness.ts';
-import { MemoryBackend } from './memory-backend.ts';
 import { openStore, type PlainKeyValue, plain } from './mvcc-harness.ts';
 
 /** An applier with everything it works on, and what it told its owner. */
 export class ApplyWorld {
-  readonly backend: MemoryBackend;
+  readonly backend: SimBackend;
   readonly store: MvccStore;
   readonly lessor: Lessor;
   readonly alarms: AlarmStore;
@@ -42,11 +42,11 @@ export class ApplyWorld {
 
   constructor(
     options: Partial<ApplierDeps> & {
-      readonly backend?: MemoryBackend;
+      readonly backend?: SimBackend;
       readonly storeOptions?: MvccOptions;
     } = {},
   ) {
-    this.backend = options.backend ?? new MemoryBackend();
+    this.backend = options.backend ?? new SimBackend();
     this.lessor = new Lessor(this.backend, { minTtlSeconds: 2, checkpoints: false });
     this.store = openStore(this.backend, options.storeOptions);
     this.alarms = new AlarmStore(this.backend);

@@ -4,7 +4,7 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { Access } from '../../server/auth/access.ts';
 import { AuthStore } from '../../server/auth/auth-store.ts';
 import { type Permission, PermissionType, type TokenKeeper } from '../../server/auth/types.ts';
-import { MemoryBackend } from './memory-backend.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 
 export const NO_PASSWORD = { password: '', hashedPassword: '' };
 
@@ -31,7 +31,7 @@ export class ToldTokens implements TokenKeeper {
 }
 
 export class AuthWorld {
-  readonly backend: MemoryBackend = new MemoryBackend();
+  readonly backend: SimBackend = new SimBackend();
   readonly tokens: ToldTokens = new ToldTokens();
   readonly store: AuthStore = new AuthStore(this.backend, this.tokens);
   readonly access: Access = new Access(this.store);

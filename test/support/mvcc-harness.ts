@@ -5,7 +5,7 @@ import { KeyValueReader } from '../../server/mvcc/key-value.ts';
 import type { KeyValueHash } from '../../server/mvcc/kv-hasher.ts';
 import { RevisionColumns } from '../../server/mvcc/revision-columns.ts';
 import { type MvccOptions, MvccStore } from '../../server/mvcc/store.ts';
-import type { MemoryBackend } from './memory-backend.ts';
+import type { SimBackend } from '../sim/sim-backend.ts';
 
 /** A KeyValue as tests compare it. */
 export interface PlainKeyValue {
@@ -32,7 +32,7 @@ export function plain(bytes: Uint8Array): PlainKeyValue {
 }
 
 /** A restored store over `backend`. */
-export function openStore(backend: MemoryBackend, options: MvccOptions = {}): MvccStore {
+export function openStore(backend: SimBackend, options: MvccOptions = {}): MvccStore {
   const store = new MvccStore(backend, options);
   store.restore().run();
   return store;

@@ -25,9 +25,9 @@ import { SnapshotKeeper } from '../../server/node/snapshot-keeper.ts';
 import { MemoryLog } from '../../server/raft/memory-log.ts';
 import { RawNode } from '../../server/raft/raw-node.ts';
 import type { Entry, HardState, Message, SoftState } from '../../server/raft/types.ts';
+import { SimBackend } from '../sim/sim-backend.ts';
 import { deleteOf, putOf } from './apply-harness.ts';
 import { EMPTY_CONF_STATE } from './empty-conf-state.ts';
-import { MemoryBackend } from './memory-backend.ts';
 import { openStore } from './mvcc-harness.ts';
 import { SteppedTime } from './stepped-scheduler.ts';
 
@@ -77,7 +77,7 @@ export interface NodeWorldOptions {
   readonly node?: Partial<NodeOptions>;
   readonly store?: MvccOptions;
   /** What a former life left. */
-  readonly backend?: MemoryBackend;
+  readonly backend?: SimBackend;
   readonly log?: HeldLog;
   readonly entriesPerSnapshot?: number;
   /** Whether the leader tells what is left of long leases. */
@@ -91,7 +91,7 @@ const BASE = { index: 1, term: 1 };
 
 export class NodeWorld {
   readonly time: SteppedTime = new SteppedTime();
-  readonly backend: MemoryBackend;
+  readonly backend: SimBackend;
   readonly log: HeldLog;
   readonly store: MvccStore;
   readonly lessor: Lessor;
@@ -107,7 +107,7 @@ export class NodeWorld {
   readonly sent: Message[] = [];
 
   constructor(options: NodeWorldOptions = {}) {
-    this.backend = options.backend ?? new MemoryBackend();
+    this.backend = options.backend ?? new SimBackend();
     this.log = options.log ?? new HeldLog();
     this.lessor = new Lessor(this.backend, {
       minTtlSeconds: 2,

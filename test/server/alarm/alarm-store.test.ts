@@ -10,13 +10,13 @@ import {
   decodeAlarm,
   encodeAlarm,
 } from '../../../server/alarm/alarm-store.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 
 const MEMBER = 0x8e9e05c52164694dn;
 
 describe('alarms', () => {
   it('are listed by kind until they are lowered', () => {
-    const alarms = new AlarmStore(new MemoryBackend());
+    const alarms = new AlarmStore(new SimBackend());
     expect(alarms.activate(1n, AlarmType.nospace)).toEqual({ memberId: 1n, alarm: 1 });
     alarms.activate(1n, AlarmType.nospace);
     alarms.activate(2n, AlarmType.nospace);
@@ -32,7 +32,7 @@ describe('alarms', () => {
   });
 
   it('survive a restart', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const alarms = new AlarmStore(backend);
     alarms.activate(MEMBER, AlarmType.nospace);
     alarms.activate(0n, AlarmType.corrupt);

@@ -21,11 +21,11 @@ import {
 } from '../../../server/apply/limits.ts';
 import { applyTxnInSteps } from '../../../server/apply/txn-steps.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { openStore, put } from '../../support/mvcc-harness.ts';
 
 it('reads or deletes one interval a step', () => {
-  const backend = new MemoryBackend();
+  const backend = new SimBackend();
   const store = openStore(backend);
   const success = [...'abcde'].flatMap((prefix) => {
     for (let i = 0; i < DELETE_SLICE_KEYS; i++) put(store, `${prefix}/${i}`, 'v');
@@ -53,7 +53,7 @@ it('reads or deletes one interval a step', () => {
 });
 
 it('loads few values a step, as they may be large', () => {
-  const backend = new MemoryBackend();
+  const backend = new SimBackend();
   const store = openStore(backend);
   const count = 10 * READ_SLICE_VALUES;
   for (let i = 0; i < count; i++) put(store, `a/${i}`, 'v');
@@ -86,7 +86,7 @@ it.each([
   ['puts with previous values', { requestPut: createPutRequest({ prevKv: true }) }, true],
   ['puts', { requestPut: createPutRequest({}) }, false],
 ])('has steps for a hundred single keys only where they load values: %s', (_name, op, hasSteps) => {
-  const backend = new MemoryBackend();
+  const backend = new SimBackend();
   const lessor = new Lessor(backend, { minTtlSeconds: 2, checkpoints: false });
   const request = createTxnRequest({ success: Array(100).fill(createRequestOp(op)) });
   const rows = commandRows(openStore(backend), lessor, { kind: 'txn', request }, true);

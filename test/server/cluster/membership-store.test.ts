@@ -19,16 +19,16 @@ import {
   type MembershipStoreOptions,
 } from '../../../server/cluster/membership-store.ts';
 import { type ConfChange, ConfChangeType } from '../../../server/raft/types.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 
 const LOCAL = 0x8e9e05c52164694dn;
 const OPTIONS: MembershipStoreOptions = { clusterId: 7n, localId: LOCAL, logger: SILENT_LOGGER };
 
-let backend: MemoryBackend;
+let backend: SimBackend;
 let membership: MembershipStore;
 
 beforeEach(() => {
-  backend = new MemoryBackend();
+  backend = new SimBackend();
   membership = new MembershipStore(backend, OPTIONS);
 });
 
@@ -130,7 +130,7 @@ describe('conf changes', () => {
   });
 
   it('allow as many learners as the flag says', () => {
-    const roomy = new MembershipStore(new MemoryBackend(), { ...OPTIONS, maxLearners: 2 });
+    const roomy = new MembershipStore(new SimBackend(), { ...OPTIONS, maxLearners: 2 });
     for (const id of [1n, 2n]) expect(roomy.applyConfChange(add(learner(id))).kind).toBe('added');
     expect(roomy.validate(add(learner(3n)))).toBe('tooManyLearners');
   });
@@ -201,7 +201,7 @@ describe('what is told', () => {
       messages.push(`${message} ${JSON.stringify(fields)}`);
     };
     const logger: Logger = { ...SILENT_LOGGER, info };
-    const talking = new MembershipStore(new MemoryBackend(), { ...OPTIONS, logger });
+    const talking = new MembershipStore(new SimBackend(), { ...OPTIONS, logger });
     talking.applyConfChange(add(learner(10n)));
     talking.applyConfChange(promote(10n));
     talking.applyConfChange(remove(10n));
@@ -220,7 +220,7 @@ describe('what is told', () => {
   it('in metrics', () => {
     const registry = new MetricRegistry();
     const metrics = new MembershipMetrics(registry, LOCAL);
-    const counted = new MembershipStore(new MemoryBackend(), { ...OPTIONS, metrics });
+    const counted = new MembershipStore(new SimBackend(), { ...OPTIONS, metrics });
     counted.applyConfChange(add(learner(LOCAL)));
     expect(registry.print()).toContain('etcd_server_is_learner 1\n');
     counted.applyConfChange(promote(LOCAL));
@@ -242,7 +242,7 @@ describe('damaged records', () => {
     ['members', '1', 'null'],
     ['members_removed', '', 'removed'],
   ] as const)('in %s under %j', (bucket, key, value) => {
-    const damaged = new MemoryBackend();
+    const damaged = new SimBackend();
     damaged.put(bucket, utf8Bytes(key), utf8Bytes(value));
     expect(() => new MembershipStore(damaged, OPTIONS)).toThrow(JsonFormatError);
   });

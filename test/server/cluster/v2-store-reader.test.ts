@@ -10,7 +10,7 @@ import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { type V2View, v2StoreJson } from '../../../server/cluster/v2-store.ts';
 import { parseV2Store } from '../../../server/cluster/v2-store-reader.ts';
 import { ConfChangeType } from '../../../server/raft/types.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 
 const ID = 0x66d0524c4266e20n;
 const GONE = 0xbdae9bbc11dd390dn;
@@ -106,7 +106,7 @@ describe('a membership store that adopts it', () => {
   const options = { clusterId: 7n, localId: ID, logger: SILENT_LOGGER };
 
   it('learns what the database of 3.5 did not keep', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const membership = new MembershipStore(backend, options);
     const stale = [
       newMember(ID, ['http://old:1'], true),
@@ -132,7 +132,7 @@ describe('a membership store that adopts it', () => {
   });
 
   it('keeps a name that v2 does not know yet, and changes nothing that is equal', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const membership = new MembershipStore(backend, options);
     const named = { ...newMember(ID, ['http://a:1'], false), name: 'first' };
     const context = memberContext(named);

@@ -8,13 +8,13 @@ import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../../../server/lease/lessor.ts';
 import { WALK_STEP_KEYS } from '../../../server/lease/limits.ts';
 import { LeaseMetrics } from '../../../server/lease/metrics.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 
 const OPTIONS = { minTtlSeconds: 2, checkpoints: false };
 const NOW = 1_000_000;
 
 function lessor(): Lessor {
-  return new Lessor(new MemoryBackend(), OPTIONS);
+  return new Lessor(new SimBackend(), OPTIONS);
 }
 
 /** A lessor that counts down. */
@@ -270,7 +270,7 @@ describe('checkpoints', () => {
   const options = { minTtlSeconds: 2, checkpoints: true };
 
   it('come every five minutes for leases that are longer', () => {
-    const leases = new Lessor(new MemoryBackend(), options);
+    const leases = new Lessor(new SimBackend(), options);
     leases.promote(0, NOW);
     leases.grant(1n, 3600);
     leases.grant(2n, 300);
@@ -288,7 +288,7 @@ describe('checkpoints', () => {
   });
 
   it('shorten the time at the next leader, also after a restart when persisted', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const leases = new Lessor(backend, options);
     leases.grant(1n, 3600);
     leases.grant(2n, 3600);
@@ -310,7 +310,7 @@ describe('checkpoints', () => {
   });
 
   it('are taken back when a renewal has overtaken them', () => {
-    const leases = new Lessor(new MemoryBackend(), options);
+    const leases = new Lessor(new SimBackend(), options);
     leases.grant(1n, 3600);
     leases.grant(2n, 3600);
     leases.promote(0, NOW);
@@ -324,7 +324,7 @@ describe('checkpoints', () => {
   });
 
   it('have to be taken back before a renewal', () => {
-    const leases = new Lessor(new MemoryBackend(), options);
+    const leases = new Lessor(new SimBackend(), options);
     leases.grant(1n, 3600);
     leases.checkpoint(1n, 100, true);
     leases.promote(0, NOW);
@@ -337,7 +337,7 @@ describe('checkpoints', () => {
 
 describe('a restart', () => {
   it('brings back what was committed, without keys', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const leases = new Lessor(backend, OPTIONS);
     leases.grant(1n, 60);
     leases.grant(2n, 60);
@@ -358,7 +358,7 @@ describe('metrics', () => {
   it('count what happened', () => {
     const registry = new MetricRegistry();
     const metrics = new LeaseMetrics(registry);
-    const leases = new Lessor(new MemoryBackend(), { ...OPTIONS, metrics });
+    const leases = new Lessor(new SimBackend(), { ...OPTIONS, metrics });
     leases.promote(0, NOW);
     leases.grant(1n, 60);
     leases.renew(1n, NOW);

@@ -8,11 +8,11 @@ import { memberContext, newMember, promoteContext } from '../../../server/cluste
 import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { adoptMembership } from '../../../server/member/boot/adopt-membership.ts';
 import { ConfChangeType } from '../../../server/raft/types.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 
 it('applies what the database lacks, and does not warn of what it has', async () => {
   const logger = { ...SILENT_LOGGER, warn: vi.fn() };
-  const backend = Object.assign(new MemoryBackend(), { sync: vi.fn() });
+  const backend = Object.assign(new SimBackend(), { sync: vi.fn() });
   const membership = new MembershipStore(backend, { clusterId: 7n, localId: 1n, logger });
   const context = memberContext(newMember(1n, ['http://m1:2380'], true));
   const add = { id: 1n, type: ConfChangeType.addLearnerNode, nodeId: 1n, context };

@@ -12,7 +12,7 @@ import {
 } from '../../../server/member/parts/limits.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { StoreFatalError } from '../../../server/storage/rocks/errors.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { MemoryCheckpoint } from '../../support/memory-checkpoint.ts';
 import { compact, put, remove } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
@@ -59,7 +59,7 @@ function setUp(
   restored = { checkpointRevision: 0, recordCount: 0 },
   isFromCheckpoint = false,
 ) {
-  const store = new MvccStore(new MemoryBackend());
+  const store = new MvccStore(new SimBackend());
   store.restore().run();
   const txn = store.beginWrite();
   for (let i = 0; i < keyCount; i++) txn.put(Buffer.from(`k${i}`), new Uint8Array(1), 0n);

@@ -6,7 +6,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, hashKv, openStore, put, range, remove } from '../../support/mvcc-harness.ts';
 
 const COMPACT_AT = 22;
@@ -25,7 +25,7 @@ function fill(store: MvccStore): void {
   for (let i = 0; i < 8; i++) put(store, i % 2 === 0 ? 'new' : 'k1', `after ${i}`);
 }
 
-function dump(store: MvccStore, backend: MemoryBackend): unknown {
+function dump(store: MvccStore, backend: SimBackend): unknown {
   const reads: unknown[] = [];
   for (let revision = store.compactRevision; revision <= store.revision; revision++) {
     reads.push(range(store, '\0', '\0', revision));
@@ -42,7 +42,7 @@ function dump(store: MvccStore, backend: MemoryBackend): unknown {
 
 describe('compaction', () => {
   it('keeps the newest record of each live key and the tombstone at the compact revision', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     fill(store);
     compact(store, COMPACT_AT, 3);
@@ -58,14 +58,14 @@ describe('compaction', () => {
   });
 
   it('ends the same way after a crash at any point', () => {
-    const undisturbed = new MemoryBackend();
+    const undisturbed = new SimBackend();
     const reference = openStore(undisturbed);
     fill(reference);
     compact(reference, COMPACT_AT);
     const expected = dump(reference, undisturbed);
     for (let slices = 0; slices < 40; slices++) {
       for (const committed of [true, false]) {
-        const backend = new MemoryBackend();
+        const backend = new SimBackend();
         const store = openStore(backend);
         fill(store);
         backend.commit();
@@ -88,11 +88,11 @@ describe('compaction', () => {
   });
 
   it('gives the same hashes whether the next one waits for it or not', () => {
-    const reference = openStore(new MemoryBackend());
+    const reference = openStore(new SimBackend());
     fill(reference);
     compact(reference, 10);
     compact(reference, COMPACT_AT);
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     fill(store);
     const first = store.scheduleCompaction(10);
     const second = store.scheduleCompaction(COMPACT_AT);
@@ -105,7 +105,7 @@ describe('compaction', () => {
   });
 
   it('gives no hash for what a former life began, but for what follows it', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     fill(store);
     expect(store.scheduleCompaction(10).step(100)).toBe('working');
@@ -120,7 +120,7 @@ describe('compaction', () => {
   });
 
   it('never lets the revision fall back when the newest records are gone', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     put(store, 'a', '1');
     remove(store, 'a');
@@ -139,7 +139,7 @@ describe('compaction', () => {
   });
 
   it('does not disturb writes and reads between its slices', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     fill(store);
     const job = store.scheduleCompaction(COMPACT_AT);
@@ -156,7 +156,7 @@ describe('compaction', () => {
   });
 
   it('is void after the store was replaced', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     fill(store);
     const job = store.scheduleCompaction(COMPACT_AT);

@@ -8,7 +8,7 @@ import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { SCHEDULED_COMPACT_KEY } from '../../../server/mvcc/restore-job.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
 import { encodeMainRevision } from '../../../server/mvcc/stored-revision.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, hashKv, openStore, put, remove } from '../../support/mvcc-harness.ts';
 
 const CYCLE = 71;
@@ -44,7 +44,7 @@ function rounds(
 
 describe('HashKV', () => {
   it('matches the vectors of a small history', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     const at = (hash: number, compactRevision: number, revision: number) => ({
       hash,
       compactRevision,
@@ -66,7 +66,7 @@ describe('HashKV', () => {
   });
 
   it('counts the empty record of a restore with a bumped revision as Go does', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     put(openStore(backend), 'foo', 'bar');
     backend.putRevision(1002, 0, false, EMPTY_BYTES);
     backend.put('meta', SCHEDULED_COMPACT_KEY, encodeMainRevision(1002));
@@ -78,7 +78,7 @@ describe('HashKV', () => {
   });
 
   it('covers old records too when no key is left', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     put(store, 'foo', 'bar');
     compact(store, 2);
     remove(store, 'foo');
@@ -87,18 +87,18 @@ describe('HashKV', () => {
   });
 
   it.each([1, 7, 1000])('matches the constants of Go, half way, in slices of %i', (records) => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     const got = rounds(store, (from, count) => from + (count >>> 1), records);
     expect(got).toEqual(HALF_WAY);
   });
 
   it('matches the constants of Go at the last revision', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     expect(rounds(store, () => 0, 1000)).toEqual(LAST_REVISION);
   });
 
   it('finds before and after a compaction the same digest, with deletions', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (let start = 0; start < 1210; start += CYCLE) {
       for (let i = start; i <= start + CYCLE; i++) {
         if (i % 67 === 0) remove(store, pickKey(i + 83));
@@ -113,7 +113,7 @@ describe('HashKV', () => {
   });
 
   it('refuses what is compacted or not there yet', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (let i = 0; i < 5; i++) put(store, 'a', String(i));
     compact(store, 4);
     compact(store, 5);
@@ -124,7 +124,7 @@ describe('HashKV', () => {
   });
 
   it('is the same before and after a compaction has deleted what it should, though no key is left', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (let i = 1; i <= 20; i++) {
       if (i % 5 === 0) remove(store, 'a');
       else put(store, 'a', String(i));
@@ -141,7 +141,7 @@ describe('HashKV', () => {
   });
 
   it('holds compactions back until it is done or canceled', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (let i = 0; i < 50; i++) put(store, `k${i % 3}`, String(i));
     const expected = hashKv(store, 30);
     const hash = store.hashKv(30);

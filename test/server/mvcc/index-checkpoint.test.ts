@@ -11,8 +11,8 @@ import { must } from '../../../lib/base/assert.ts';
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { RestoreJob } from '../../../server/mvcc/restore-job.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { allRevisions } from '../../support/all-revisions.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
 import { MemoryCheckpoint } from '../../support/memory-checkpoint.ts';
 import { compact, hashKv, openStore, put, range, remove } from '../../support/mvcc-harness.ts';
 
@@ -24,7 +24,7 @@ const LEASE = 0x7000_0000_0000_0001n;
 const leaseOf = (key: Uint8Array): bigint => (utf8Text(key).startsWith('leased') ? LEASE : 0n);
 
 function filled(): MvccStore {
-  const store = openStore(new MemoryBackend());
+  const store = openStore(new SimBackend());
   for (let i = 0; i < 2000; i++) put(store, `k${i % 700}`, 'v');
   put(store, 'leased', 'v', LEASE);
   remove(store, 'k1', 'k2');
@@ -164,7 +164,7 @@ describe('index checkpoint', () => {
   });
 
   it('is made of a key with very many records in parts, unless compaction takes one of them away', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (let i = 0; i < 1000; i++) put(store, 'hot', `${i}`);
     put(store, 'other', 'v');
     expectSame(
@@ -192,8 +192,8 @@ describe('index checkpoint', () => {
   });
 
   it('is not made before a restore, nor of a store that never wrote', () => {
-    expect(new MvccStore(new MemoryBackend()).beginCheckpoint(leaseOf)).toBeUndefined();
-    expect(checkpointOf(openStore(new MemoryBackend()))).toBeUndefined();
+    expect(new MvccStore(new SimBackend()).beginCheckpoint(leaseOf)).toBeUndefined();
+    expect(checkpointOf(openStore(new SimBackend()))).toBeUndefined();
   });
 
   it('is used whole or not at all', () => {
@@ -216,7 +216,7 @@ describe('index checkpoint', () => {
     other.pieces.push(...checkpoint.pieces);
     other.pieces[0] = must(checkpoint.pieces[0], 'a head').with(1, 2);
     expect(restored(store, other).job.checkpointRevision).toBe(0);
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     for (const [key, value] of store.backend.entries('meta')) backend.put('meta', key, value);
     for (const { main, sub, tombstone, value } of recordsOf(store)) {
       if (main < store.revision) backend.putRevision(main, sub, tombstone, value);
@@ -238,6 +238,6 @@ describe('index checkpoint', () => {
   });
 });
 
-function recordsOf(store: MvccStore): ReturnType<MemoryBackend['scanRevisions']> {
+function recordsOf(store: MvccStore): ReturnType<SimBackend['scanRevisions']> {
   return allRevisions(store.backend);
 }

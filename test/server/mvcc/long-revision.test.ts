@@ -4,7 +4,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, openStore, put, remove } from '../../support/mvcc-harness.ts';
 import { RecordingSink, request } from './watch-harness.ts';
 
@@ -14,7 +14,7 @@ describe('a long revision under the watchers of one stream', () => {
 
   /** The stream takes one response at a time. Returns the events with a previous value of each. */
   function deleteAll(between: (store: MvccStore) => void) {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend, { loadedBytesMax: 1, streamedBytesMin: 1 });
     const sink = new RecordingSink();
     const stream = store.watchHub.open(sink);

@@ -7,7 +7,7 @@ import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { CorruptRecordError } from '../../../server/mvcc/key-value.ts';
 import { RevisionColumns } from '../../../server/mvcc/revision-columns.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, openStore, plain, put, range, remove } from '../../support/mvcc-harness.ts';
 
 const ALL = { revision: 0, limit: 0, countOnly: false, withTotal: true };
@@ -15,7 +15,7 @@ const FROM_ZERO = new Uint8Array(1);
 
 describe('store', () => {
   it('starts at revision 1 and stores what etcd stores', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     expect([store.revision, store.compactRevision]).toEqual([1, -1]);
     expect(put(store, 'foo', 'bar')).toBe(2);
@@ -31,7 +31,7 @@ describe('store', () => {
   });
 
   it('gives the changes of a transaction one main and ascending sub revisions', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     for (const key of ['b', 'a', 'c']) put(store, key, key);
     const txn = store.beginWrite();
@@ -67,7 +67,7 @@ describe('store', () => {
   });
 
   it('reads one key, ranges, from a key on, empty ranges', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (const key of ['a', 'aa', 'b', 'c']) put(store, key, key);
     const keys = (key: string, end: string, limit = 0): string =>
       range(store, key, end, 0, limit)
@@ -85,7 +85,7 @@ describe('store', () => {
   });
 
   it('refuses future and compacted revisions', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (let i = 0; i < 5; i++) put(store, 'a', String(i));
     expect(() => range(store, 'a', '', 7)).toThrow('required revision is a future revision');
     compact(store, 4);
@@ -96,7 +96,7 @@ describe('store', () => {
   });
 
   it('sees one revision through all slices of a read', () => {
-    const store = openStore(new MemoryBackend(), { valueCacheBytes: 0 });
+    const store = openStore(new SimBackend(), { valueCacheBytes: 0 });
     for (let i = 0; i < 500; i++) put(store, `k${String(i).padStart(3, '0')}`, 'before');
     const columns = new RevisionColumns();
     const cursor = store.beginSelect(FROM_ZERO, FROM_ZERO, ALL, columns);
@@ -112,7 +112,7 @@ describe('store', () => {
   });
 
   it('ends a sliced read that a compaction overtook', () => {
-    const store = openStore(new MemoryBackend(), { valueCacheBytes: 0 });
+    const store = openStore(new SimBackend(), { valueCacheBytes: 0 });
     for (let i = 0; i < 50; i++) put(store, `k${i}`, 'x');
     const columns = new RevisionColumns();
     const cursor = store.beginSelect(FROM_ZERO, FROM_ZERO, ALL, columns);
@@ -125,7 +125,7 @@ describe('store', () => {
   });
 
   it('picks rows of a read for filters and sorts', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     for (const key of ['c', 'b', 'a']) put(store, key, key);
     const columns = new RevisionColumns();
     store.select(FROM_ZERO, FROM_ZERO, ALL, columns);
@@ -137,7 +137,7 @@ describe('store', () => {
   });
 
   it('serves hot keys from memory', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     put(store, 'a', '1');
     backend.getRevision = () => {
@@ -148,19 +148,19 @@ describe('store', () => {
   });
 
   it('stops when a record is missing or broken', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend, { valueCacheBytes: 0 });
     put(store, 'a', '1');
     backend.deleteRevision(2, 0, false);
     expect(() => store.current(utf8Bytes('a'))).toThrow('record {2, 0} is missing');
     expect(() => range(store, 'a')).toThrow('record {2, 0} is missing');
-    const broken = new MemoryBackend();
+    const broken = new SimBackend();
     broken.putRevision(2, 0, false, new Uint8Array([0x0a, 0x09]));
     expect(() => openStore(broken)).toThrow(CorruptRecordError);
   });
 
   it('returns the right values after a read has failed', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend, { valueCacheBytes: 0 });
     for (const key of ['a', 'b', 'c']) put(store, key, `of ${key}`);
     vi.spyOn(backend, 'getRevisions').mockImplementationOnce(() => {
@@ -172,7 +172,7 @@ describe('store', () => {
   });
 
   it('is not used before it is restored', () => {
-    const store = new MvccStore(new MemoryBackend());
+    const store = new MvccStore(new SimBackend());
     expect(() => store.beginWrite()).toThrow('restored');
     const job = store.restore();
     expect(store.isReady).toBe(false);
@@ -181,7 +181,7 @@ describe('store', () => {
   });
 
   it('restores more records than one batch holds', () => {
-    const backend = new MemoryBackend();
+    const backend = new SimBackend();
     const store = openStore(backend);
     for (let i = 0; i < 5000; i++) put(store, `k${i % 3000}`, 'v', BigInt(i % 2));
     const leases = new Map<string, bigint>();

@@ -15,12 +15,12 @@ import {
 } from '../../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
 import type { WatchResponse, WatchSink } from '../../../server/mvcc/watch-types.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, openStore, plain, put, remove } from '../../support/mvcc-harness.ts';
 import { RecordingSink, request, show } from './watch-harness.ts';
 
 function open(capacity = Number.POSITIVE_INFINITY) {
-  const store = openStore(new MemoryBackend());
+  const store = openStore(new SimBackend());
   const sink = new RecordingSink();
   sink.capacity = capacity;
   return { store, sink, stream: store.watchHub.open(sink) };
@@ -301,7 +301,7 @@ describe('a sink that fails', () => {
     ['in step', 0],
     ['catching up', 1],
   ])('may close its stream while it is sent events, %s', (_name, startRevision) => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     put(store, 'a', '1');
     const other = new RecordingSink();
     const quick = store.watchHub.open(other);
@@ -329,7 +329,7 @@ describe('a sink that fails', () => {
   });
 
   it('may close its stream while a watcher is created', () => {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     const stream = store.watchHub.open({ isFull: () => false, send: () => stream.close() });
     stream.create(request('a'));
     expect([store.stats.watchers, store.stats.watchStreams]).toEqual([0, 0]);
@@ -386,7 +386,7 @@ describe('restore', () => {
     for (let i = 0; i < 5; i++) put(store, 'a', String(i));
     stream.requestProgress();
     expect(sink.lines().at(-1)).toBe('-1@6');
-    const leader = new MemoryBackend();
+    const leader = new SimBackend();
     const other = openStore(leader);
     for (let i = 0; i < 5; i++) put(other, 'a', String(i));
     put(other, 'quiet', 'x');
@@ -403,7 +403,7 @@ describe('restore', () => {
     stream.create(request('a'));
     stream.create(request('a', { startRevision: 9 }));
     sink.take();
-    const leader = new MemoryBackend();
+    const leader = new SimBackend();
     const other = openStore(leader);
     for (let i = 1; i <= 4; i++) put(other, 'a', String(i));
     leader.commit();
@@ -430,7 +430,7 @@ describe('restore', () => {
 describe('writes that are applied together', () => {
   /** What the first of so many watchers of a key is sent. */
   function responses(watcherCount: number, write: (store: MvccStore) => void): WatchResponse[] {
-    const store = openStore(new MemoryBackend());
+    const store = openStore(new SimBackend());
     const sink = new RecordingSink();
     const stream = store.watchHub.open(sink);
     for (let i = 0; i < watcherCount; i++) stream.create(request('a', { prevKv: true }));
@@ -473,7 +473,7 @@ describe('the memory of watchers', () => {
   const REFUSED = '-1@1 created canceled mvcc: not enough memory for another watcher';
 
   it('is shared by all streams, and free again when a watcher or a stream ends', () => {
-    const { watchHub } = openStore(new MemoryBackend(), { watchBytesMax: 2 * (WATCHER_BYTES + 1) });
+    const { watchHub } = openStore(new SimBackend(), { watchBytesMax: 2 * (WATCHER_BYTES + 1) });
     const sink = new RecordingSink();
     const [one, other] = [watchHub.open(sink), watchHub.open(sink)];
     one.create(request('a'));

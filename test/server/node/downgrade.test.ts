@@ -6,7 +6,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { DowngradeAction } from '../../../lib/proto/gen/rpc.ts';
 import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { requestDowngrade } from '../../../server/node/downgrade.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
 let world: NodeWorld;
@@ -15,7 +15,7 @@ let membership: MembershipStore;
 beforeEach(() => {
   world = new NodeWorld().start();
   const ids = { clusterId: 1n, localId: 1n };
-  membership = new MembershipStore(new MemoryBackend(), { ...ids, logger: SILENT_LOGGER });
+  membership = new MembershipStore(new SimBackend(), { ...ids, logger: SILENT_LOGGER });
 });
 
 function ask(action: keyof typeof DowngradeAction | number, version = ''): string {

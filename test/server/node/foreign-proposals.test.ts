@@ -17,8 +17,8 @@ import { ForeignProposals } from '../../../server/node/foreign-proposals.ts';
 import { FOREIGN_COMMANDS_MAX } from '../../../server/node/limits.ts';
 import { EntryType, MessageType } from '../../../server/raft/types.ts';
 import { V2Store } from '../../../server/v2/store.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { putOf } from '../../support/apply-harness.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
 const GARBAGE = Uint8Array.of(255, 255, 255);
@@ -51,7 +51,7 @@ it.each([
   ],
 ])('of type %i with %s are refused', (type, _what, data) => {
   const world = new NodeWorld();
-  const membership = new MembershipStore(new MemoryBackend(), {
+  const membership = new MembershipStore(new SimBackend(), {
     clusterId: 1n,
     localId: 1n,
     logger: SILENT_LOGGER,

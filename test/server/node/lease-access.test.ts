@@ -10,7 +10,7 @@ import { LeaseAccess, type LeaseTimes } from '../../../server/node/lease-access.
 import { LeaseKeeper } from '../../../server/node/lease-keeper.ts';
 import { BACKGROUND_SLICE_MS } from '../../../server/node/limits.ts';
 import { RequestIdGenerator } from '../../../server/node/request-id.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 const ELECTION_MS = 1000;
@@ -34,7 +34,7 @@ let isCaughtUp: boolean;
 
 function setUp(checkpoints: boolean): void {
   time = new SteppedTime();
-  lessor = new Lessor(new MemoryBackend(), { minTtlSeconds: 2, checkpoints });
+  lessor = new Lessor(new SimBackend(), { minTtlSeconds: 2, checkpoints });
   revoked = [];
   resets = [];
   leaderSays = [];

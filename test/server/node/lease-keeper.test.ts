@@ -7,7 +7,7 @@ import type { LeaseCheckpoint } from '../../../server/lease/lessor.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
 import { LeaseClock } from '../../../server/node/lease-clock.ts';
 import { LeaseKeeper } from '../../../server/node/lease-keeper.ts';
-import { MemoryBackend } from '../../support/memory-backend.ts';
+import { SimBackend } from '../../sim/sim-backend.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 const INTERVAL_MS = 300_000;
@@ -19,7 +19,7 @@ let answers: ((isApplied: boolean) => void)[];
 
 beforeEach(() => {
   time = new SteppedTime();
-  lessor = new Lessor(new MemoryBackend(), { minTtlSeconds: 2, checkpoints: true });
+  lessor = new Lessor(new SimBackend(), { minTtlSeconds: 2, checkpoints: true });
   proposed = [];
   answers = [];
   const keeper = new LeaseKeeper(

@@ -64,7 +64,7 @@ describe('when the store is committed', () => {
   it('is at once when somebody waits for it', () => {
     const world = started();
     const before = world.backend.commits;
-    world.backend.isCommitAwaited = true;
+    Object.defineProperty(world.backend, 'isCommitAwaited', { value: true });
     putAlone(world, 'a');
     expect(world.backend.commits).toBe(before + 1);
   });

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Backend } from '../../../../lib/base/backend.ts';
 import { MemoryStore } from '../../../../server/storage/memory/memory-store.ts';
-import { MemoryBackend } from '../../../support/memory-backend.ts';
+import { SimBackend } from '../../../sim/sim-backend.ts';
 
 const KINDS = ['add', 'compact', 'put', 'delete', 'commit', 'crash'] as const;
 
@@ -23,7 +23,7 @@ it('follows the model', async () => {
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       const store = new MemoryStore();
-      const model = new MemoryBackend();
+      const model = new SimBackend();
       for (const [main, [kind, n]] of all.entries()) {
         const old = model.records()[n];
         for (const backend of [store, model]) {

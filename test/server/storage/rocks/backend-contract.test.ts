@@ -7,7 +7,7 @@ import type { Backend } from '../../../../lib/base/backend.ts';
 import { isFullScan } from '../../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
-import { MemoryBackend } from '../../../support/memory-backend.ts';
+import { SimBackend } from '../../../sim/sim-backend.ts';
 import { hex } from './store-content.ts';
 import { openStore } from './temporary-store.ts';
 
@@ -35,7 +35,7 @@ function putAll(backend: Backend): void {
 
 describe.each([
   ['RocksBackend', () => openStore()],
-  ['MemoryBackend', () => Promise.resolve(new MemoryBackend())],
+  ['SimBackend', () => Promise.resolve(new SimBackend())],
 ] as [string, () => Promise<Backend>][])('%s', (_, open) => {
   describe.each([
     ['staged', false],
@@ -117,7 +117,7 @@ describe.each([
     value.fill(0);
     key.fill(0);
     expect(hex(backend.get('meta', utf8Bytes('key')))).toBe(hex(utf8Bytes('value')));
-    if (!(backend instanceof MemoryBackend)) {
+    if (!(backend instanceof SimBackend)) {
       expect(hex(backend.getRevision(2, 0))).toBe(hex(utf8Bytes('value')));
     }
   });

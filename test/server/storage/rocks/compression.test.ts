@@ -12,7 +12,7 @@ import {
   paysFor,
 } from '../../../../server/storage/rocks/generations/compression.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
-import { MemoryBackend } from '../../../support/memory-backend.ts';
+import { SimBackend } from '../../../sim/sim-backend.ts';
 import { Pods } from '../../../support/pods.ts';
 import { until } from '../../../support/until.ts';
 import { contentOf } from './store-content.ts';
@@ -38,7 +38,7 @@ it('does not pay without values', () => expect(paysFor([], GB)).toBe(false));
 
 it('reopens beside writers, with writes staged in every turn', async () => {
   const directory = await temporaryDirectory();
-  const [store, reference] = [await openStore(directory), new MemoryBackend()];
+  const [store, reference] = [await openStore(directory), new SimBackend()];
   let main = 1;
   const write = () => {
     const value = pods.value(++main).subarray(0, 300);

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import type { Backend, RevisionRecord } from '../../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { GenerationBuildError } from '../../../../server/storage/rocks/errors.ts';
-import { MemoryBackend } from '../../../support/memory-backend.ts';
+import { SimBackend } from '../../../sim/sim-backend.ts';
 import { contentOf, pairsOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
@@ -90,7 +90,7 @@ describe('defragment', () => {
   it.each([1, 2, 3, 4, 5, 6])('equals under writes, seed %i', async (seed) => {
     const directory = await temporaryDirectory();
     const rocks = await openStore(directory);
-    const memory = new MemoryBackend();
+    const memory = new SimBackend();
     const workload = new Workload([rocks, memory], seed);
     workload.fill();
     let isRunning = true;
@@ -196,7 +196,7 @@ describe('defragment', () => {
 
 it('leaves the old store in use when the pointer to the new one cannot be written', async () => {
   const directory = await temporaryDirectory();
-  const [store, model] = [await openStore(directory), new MemoryBackend()];
+  const [store, model] = [await openStore(directory), new SimBackend()];
   const workload = new Workload([store, model], 1);
   workload.fill();
   await mkdir(`${directory}/CURRENT.tmp`);

@@ -1,5 +1,5 @@
 // Goal: whatever the order of writes, commits, defragmentations and restarts, the store holds what
-// a plain map holds. Method: random programs run against RocksBackend and MemoryBackend side by
+// a plain map holds. Method: random programs run against RocksBackend and SimBackend side by
 // side, compared after every step that could tear them apart. A failure means lost, revived or
 // misordered records, or sizes that drift.
 
@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { type Backend, META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
 import { BUCKET_NAMES } from '../../../../server/storage/rocks/bulk/view.ts';
 import { RECORD_OVERHEAD_BYTES } from '../../../../server/storage/rocks/limits.ts';
-import { MemoryBackend } from '../../../support/memory-backend.ts';
+import { SimBackend } from '../../../sim/sim-backend.ts';
 import { contentOf, pairsOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
@@ -124,7 +124,7 @@ it('holds what a map holds', async () => {
     fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (program) => {
       const directory = await temporaryDirectory();
       let rocks = await openStore(directory);
-      const memory = new MemoryBackend();
+      const memory = new SimBackend();
       const writer = new Writer();
       const running: Promise<void>[] = [];
       for (const command of program) {
