@@ -86,6 +86,9 @@ export class LargeStore {
         });
       });
     await this.#step('a list of all Pods', listing).finally(() => connection.close());
+    const expectedBytes = this.#writers.count * this.#writers.pods.value(0).length;
+    // The Pods differ a little in size.
+    assert(sizeBytes > 0.95 * expectedBytes, 'the list is as large as the Pods');
     const seconds = usageOf([this.#member.process.pid]).cpuSeconds - before.cpuSeconds;
     printLine(`  ${gb(sizeBytes)} took ${seconds.toFixed(1)} s of processor time`);
   }
