@@ -1,5 +1,5 @@
 // Follows docs/kubeadm.md: Kubernetes keeps its own objects in etcd-ts. One watch stays open
-// throughout, and has to see each object once.
+// as long as the API server runs, and has to see each object once.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -16,6 +16,8 @@ export const CLUSTER = `${NAME}-kubeadm`;
 export const NODE = `${CLUSTER}-control-plane`;
 export const KUBECTL = `kubectl --context kind-${CLUSTER}`;
 const WATCH = `${KUBECTL} get secrets --watch -o name`;
+/** From the first to the last of the eight failed probes after which the kubelet restarts it. */
+const API_SERVER_LIVENESS_MS = 70_000;
 const SECRETS = '/api/v1/namespaces/default/secrets';
 
 export const printed = (words: string): string => block('docs/kubeadm.md', words).text;
@@ -41,13 +43,13 @@ export async function runSwap(tally: Tally): Promise<void> {
     const go = await versions();
     const minor = go.etcdcluster.replace(/\.0$/, '');
     const follow = (words: string) => shIn(NODE, printed(words).replaceAll('3.5', minor));
-    await objects.addAndVerify('before');
+    await objects.addAndVerify('1-before');
     await sh(`docker cp dist/etcd-ts.tar ${NODE}:/etc/kubernetes/
       docker cp manifests/kubeadm/patches ${NODE}:/etc/kubernetes/`);
     await follow('images import');
     const isSwapped = await check(tally, `etcd-ts replaces etcd ${go.etcdserver}`, async () => {
-      await follow('kubectl patch');
-      await objects.addAndVerify('swapped');
+      await objects.acrossOutage(() => follow('kubectl patch'));
+      await objects.addAndVerify('2-swapped');
       const { etcdserver, etcdcluster } = await versions();
       assert.deepEqual([etcdserver, etcdcluster], [SERVER_VERSION, go.etcdcluster]);
     });
@@ -58,8 +60,8 @@ export async function runSwap(tally: Tally): Promise<void> {
       assert.doesNotMatch(takeover, /"level":"(?:warn|error)"/);
     });
     await check(tally, 'the way back keeps objects and the watch', async () => {
-      await follow('swap-back');
-      await objects.addAndVerify('back');
+      await objects.acrossOutage(() => follow('swap-back'));
+      await objects.addAndVerify('3-back');
       assert.deepEqual(await versions(), go);
     });
   });
@@ -133,6 +135,19 @@ class WatchedObjects {
       `the watch has ended: kubectl exited with ${await watch.ended} after ${JSON.stringify(watch.output)}. ` +
         `It began ${seconds(performance.now() - watch.startedMs)} ago, and the API server ${age} s ago`,
     );
+  }
+
+  /** The watch must outlast it, unless it is so long that the kubelet restarts the API server. */
+  async acrossOutage(outage: () => Promise<unknown>): Promise<void> {
+    const pid = (): Promise<string> => shIn(NODE, 'pgrep -x kube-apiserver');
+    const [before, sinceMs] = [await pid(), performance.now()];
+    await outage();
+    if ((await pid()) === before) return;
+    const tookMs = performance.now() - sinceMs;
+    const restart = `the API server was restarted in an outage of ${seconds(tookMs)}`;
+    assert.ok(tookMs >= API_SERVER_LIVENESS_MS, restart);
+    printLine(`      ${restart}`);
+    this.watchAgain();
   }
 
   /** The API server ends its watches when etcd has no leader. A new one lists by name first. */
