@@ -110,6 +110,8 @@ export class LargeStore {
     const snapshots = learner.log.match(/"receiving database snapshot"/g)?.length ?? 0;
     const written = gb(writtenBytesOf([learner.process.pid]));
     printLine(`  the learner got ${snapshots} snapshots, and wrote ${written}`);
+    const lastRevision = await revisionOf(this.#member);
+    await this.#step('its last entries', () => whenAt(learner, lastRevision));
     await this.#step('hashes of all', () => this.#cluster.compareHashes());
     await cluster.memberRemove(added.member?.id ?? 0n);
     await this.#cluster.remove(learner);
