@@ -1,7 +1,7 @@
 // Keeps a follower from taking entries much faster than it applies them, as after a snapshot, when
 // the leader has gigabytes for it. Withholding the acknowledgement stops the leader at its limit of
-// entries in flight, and is to Raft like a slow network. Only committed entries count, so the
-// backlog shrinks without any message.
+// entries in flight, and is to Raft like a slow network. Only entries that are committed or wait
+// for a snapshot's installation count, so the backlog shrinks without any message.
 
 import { type Message, MessageType } from '../raft/types.ts';
 

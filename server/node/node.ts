@@ -572,7 +572,8 @@ export class Node implements Proposer {
   #createLoop(): ReadyLoop {
     const installs = this.#createInstalls();
     const { backlogBytesMax = () => Number.POSITIVE_INFINITY } = this.#options;
-    const brake = new AppendBrake(() => this.#queue.waitingBytes > backlogBytesMax());
+    const backlogBytes = (): number => this.#queue.waitingBytes + this.#deps.raft.blockedBytes;
+    const brake = new AppendBrake(() => backlogBytes() > backlogBytesMax());
     return new ReadyLoop({
       ...this.#deps,
       proposals: this.#proposals,

@@ -358,6 +358,11 @@ export class RawNode {
     return this.#core.log.firstIndex;
   }
 
+  /** Memory of the entries that cannot be handed out for applying until a snapshot is installed. */
+  get blockedBytes(): number {
+    return this.#core.log.isInstalling ? this.logBytes : 0;
+  }
+
   /** Memory used by the log's entries. */
   get logBytes(): number {
     const { dataBytes, firstIndex, lastIndex } = this.#core.log.memory;

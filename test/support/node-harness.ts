@@ -83,6 +83,8 @@ export interface NodeWorldOptions {
   /** Whether the leader tells what is left of long leases. */
   readonly checkpoints?: boolean;
   readonly logger?: Logger;
+  /** Takes over the end of a snapshot's installation. */
+  readonly onInstall?: (done: () => void) => void;
 }
 
 const SELF = 1n;
@@ -220,7 +222,8 @@ export class NodeWorld {
         },
         install: (_snapshot, done) => {
           tell('snapshot installed');
-          done();
+          if (options.onInstall === undefined) done();
+          else options.onInstall(done);
         },
       },
       send: (messages) => {
