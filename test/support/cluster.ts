@@ -216,12 +216,13 @@ export class TestCluster {
     const { header } = await this.anyClient().kv.get('hash', { timeoutMs: ANSWER_TIMEOUT_MS });
     const revision = header?.revision ?? 0;
     const told = await retried('a hash of each member', async () => {
-      const all = await Promise.all(
-        this.running.map(async (member) => ({
-          name: member.name,
-          ...(await member.hashKv(revision)),
-        })),
-      );
+      const asked = this.running.map(async (member) => ({
+        name: member.name,
+        ...(await member.hashKv(revision)),
+      }));
+      // Otherwise each retry for a member that is behind would add a hash to the others' work.
+      await Promise.allSettled(asked);
+      const all = await Promise.all(asked);
       const compacted = new Set(all.map(({ compactRevision }) => compactRevision));
       if (compacted.size > 1) throw new NotConverged(`compacted at ${[...compacted]}`);
       return all;
