@@ -102,3 +102,10 @@ export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
 export function hex16(value: number): string {
   return value.toString(16).padStart(16, '0');
 }
+
+/** Big endian. */
+export function uint64Bytes(value: bigint): Uint8Array {
+  const bytes = new Uint8Array(8);
+  new DataView(bytes.buffer).setBigUint64(0, value);
+  return bytes;
+}

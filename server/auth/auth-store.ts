@@ -3,7 +3,13 @@
 // order as in etcd: server/auth/store.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
-import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import {
+  compareBytes,
+  EMPTY_BYTES,
+  uint64Bytes,
+  utf8Bytes,
+  utf8Text,
+} from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import {
   AuthRecordError,
@@ -302,7 +308,7 @@ export class AuthStore implements PasswordSource {
 
   #commitRevision(): void {
     this.#revision++;
-    this.#backend.put('auth', REVISION_KEY, revisionBytes(this.#revision));
+    this.#backend.put('auth', REVISION_KEY, uint64Bytes(BigInt(this.#revision)));
   }
 
   #mustGetUser(name: string): User {
@@ -333,12 +339,6 @@ function withRole(roles: readonly string[], added: string): string[] {
     else high = middle;
   }
   return roles.toSpliced(low, 0, added);
-}
-
-function revisionBytes(revision: number): Uint8Array {
-  const bytes = new Uint8Array(8);
-  new DataView(bytes.buffer).setBigUint64(0, BigInt(revision));
-  return bytes;
 }
 
 function revisionOf(bytes: Uint8Array | undefined): number {

@@ -2,6 +2,7 @@
 // wires the components together and manages their lifecycle.
 
 import type { Backend } from '../../lib/base/backend.ts';
+import { uint64Bytes } from '../../lib/base/bytes.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -593,9 +594,3 @@ export class Node implements Proposer {
 }
 
 const nothing = (): void => undefined;
-
-function uint64Bytes(value: bigint): Uint8Array {
-  const bytes = new Uint8Array(8);
-  new DataView(bytes.buffer).setBigUint64(0, value);
-  return bytes;
-}
