@@ -340,7 +340,7 @@ function peerHashKv(
 ): Promise<{ hash: number; compactRevision: number }> {
   return new Promise((resolve, reject) => {
     const path = '/members/hashkv';
-    const options = { host: '127.0.0.1', port, path, timeout: HASH_TIMEOUT_MS };
+    const options = { host: '127.0.0.1', port, path, signal: AbortSignal.timeout(HASH_TIMEOUT_MS) };
     const call = request({ ...options, method: 'GET' }, (response) => {
       const taken = text(response).then((body) => {
         if (response.statusCode !== 200) throw new Error(`${response.statusCode} ${body}`);
