@@ -1,7 +1,6 @@
 // A Kubernetes control plane on three members with mutual TLS: finds the highest number of nodes at
 // which writes and watch events stay in time.
 
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../lib/base/assert.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -12,7 +11,7 @@ import { LatencyHistogram } from '../load/latency-histogram.ts';
 import { EventCounter } from '../load/watch-load.ts';
 import { compact, defragment } from './admin.ts';
 import { findLeader } from './failover.ts';
-import { type TlsFiles, withSecureCluster } from './mutual-tls.ts';
+import { identityOf, type TlsFiles, withSecureCluster } from './mutual-tls.ts';
 import type { Emit } from './samples.ts';
 import { type Cluster, SEPARATE_HTTP } from './server-processes.ts';
 
@@ -77,8 +76,8 @@ interface Resource {
 }
 
 function holdsNodes(binary: string, nodes: number): Promise<boolean> {
-  const holds = async (cluster: Cluster, { cert, key }: TlsFiles): Promise<boolean> => {
-    const identity = { cert: readFileSync(cert), key: readFileSync(key) };
+  const holds = async (cluster: Cluster, files: TlsFiles): Promise<boolean> => {
+    const identity = await identityOf(files);
     const resources: Resource[] = [];
     for (const { name, perNode, valueBytes, intervalMs } of RESOURCES) {
       const objects = new KubeObjects(name, perNode * nodes, valueBytes);

@@ -1,13 +1,12 @@
 // Lists of 20,000 values of 4 KiB that were updated in a random order, on three members with mutual
 // TLS: whole, by RangeStream and in part, and what they do to the latency of a small get.
 
-import { readFileSync } from 'node:fs';
 import { createRangeRequest, encodeRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { Connection } from '../load/connection.ts';
 import { usageOf } from '../load/process-usage.ts';
 import { Path } from '../load/task.ts';
 import { fill, runProber } from './load-process.ts';
-import { type TlsFiles, withSecureCluster } from './mutual-tls.ts';
+import { identityOf, type TlsFiles, withSecureCluster } from './mutual-tls.ts';
 import type { Side } from './requests.ts';
 import { orderOf } from './rounds.ts';
 import { type Cluster, SEPARATE_HTTP } from './server-processes.ts';
@@ -52,9 +51,9 @@ export function runLongLists(
 ): Promise<void> {
   const side = sides[started.length];
   if (side === undefined) return runRounds(started, options);
-  const use = async (cluster: Cluster, { cert, key }: TlsFiles): Promise<void> => {
+  const use = async (cluster: Cluster, files: TlsFiles): Promise<void> => {
     await fill(cluster, KEY_COUNT, ['--val-size', `${VALUE_BYTES}`, '--scatter']);
-    const identity = { cert: readFileSync(cert), key: readFileSync(key) };
+    const identity = await identityOf(files);
     const connection = await Connection.open(cluster.secureEndpoints[0] ?? '', undefined, identity);
     await runLongLists(sides, options, [...started, { side, cluster, connection }]).finally(() =>
       connection.close(),
