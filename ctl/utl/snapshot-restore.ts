@@ -2,7 +2,7 @@
 // WAL of a new cluster. It uses Go etcd's layout, so either server can start from it. The `member`
 // directory appears atomically. etcd: etcdutl/snapshot/v3_snapshot.go.
 
-import { equalBytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { equalBytes, uint64Bytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { type BootstrapLog, bootstrapLog } from '../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../server/cluster/member.ts';
@@ -28,7 +28,6 @@ import {
   mainRevision,
   metaValue,
   revisionKey,
-  u64Bytes,
 } from './revision-record.ts';
 
 export interface RestoreOptions extends RestoreTarget {
@@ -213,8 +212,8 @@ function* metaBatches(
   lastRevision: () => number,
 ): Generator<readonly Pair[]> {
   const changed = new Map<string, Uint8Array>([
-    [utf8Text(MetaKey.consistentIndex), u64Bytes(log.hardState.commit)],
-    [utf8Text(MetaKey.term), u64Bytes(log.hardState.term)],
+    [utf8Text(MetaKey.consistentIndex), uint64Bytes(BigInt(log.hardState.commit))],
+    [utf8Text(MetaKey.term), uint64Bytes(BigInt(log.hardState.term))],
   ]);
   if (options.revisionBump > 0) {
     changed.set(utf8Text(MetaKey.scheduledCompact), revisionKey(lastRevision()));
