@@ -143,6 +143,9 @@ export const RELEASE_LOOK_BYTES: number = 16 * 1024 * 1024;
 /** Interval between checks of a growing table's size. */
 export const WRITEBACK_POLL_MS = 3;
 
+/** Twice the longest tick of the clock from which Linux takes modification times. */
+export const FILE_CLOCK_MS = 20;
+
 /**
  * Read size for validating RocksDB's logs and manifest at startup; a multiple of the 32 KiB block.
  */

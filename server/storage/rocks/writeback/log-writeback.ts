@@ -6,7 +6,7 @@
 
 import path from 'node:path';
 import { syncFile } from '../../../../lib/process/durable-files.ts';
-import { newestFiles } from '../files.ts';
+import { NewestFiles } from '../files.ts';
 import { UNSYNCED_BULK_BYTES_MAX, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
 const LOG_NAME = /^([0-9]+)\.log$/;
@@ -16,12 +16,14 @@ type SyncFile = (file: string) => Promise<void>;
 
 export class LogWriteback {
   readonly #directory: string;
+  readonly #newest: NewestFiles;
   readonly #sync: SyncFile;
   #unsyncedBytes = 0;
   #running: Promise<void> | undefined = undefined;
 
   constructor(directory: string, sync: SyncFile = syncIfThere) {
     this.#directory = directory;
+    this.#newest = new NewestFiles(directory, LOG_NAME, 1);
     this.#sync = sync;
   }
 
@@ -51,7 +53,7 @@ export class LogWriteback {
 
   async #syncNewest(): Promise<void> {
     try {
-      const [name] = await newestFiles(this.#directory, LOG_NAME, 1);
+      const [name] = await this.#newest.names();
       if (name !== undefined) await this.#sync(path.join(this.#directory, name));
     } catch {
       // RocksDB reports I/O errors itself.

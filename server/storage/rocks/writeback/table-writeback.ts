@@ -8,7 +8,7 @@
 import { close, fdatasync, fstatSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from '../../../../lib/process/real-timers.ts';
-import { newestFiles } from '../files.ts';
+import { NewestFiles } from '../files.ts';
 import { GROWING_TABLES_MAX, WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from '../limits.ts';
 
 const TABLE_NAME = /^([0-9]+)\.sst$/;
@@ -47,10 +47,11 @@ export class TableWriteback {
 
   async #follow(): Promise<void> {
     const tables = new Map<string, OpenTable>();
+    const newest = new NewestFiles(this.#directory, TABLE_NAME, GROWING_TABLES_MAX);
     try {
       while (this.#isFlushing()) {
         // Some of them are old, and do not grow.
-        const names = await newestFiles(this.#directory, TABLE_NAME, GROWING_TABLES_MAX);
+        const names = await newest.names();
         for (const [name, table] of tables)
           if (!names.includes(name) && tables.delete(name)) table.close();
         for (const name of names)
