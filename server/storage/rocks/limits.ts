@@ -136,6 +136,9 @@ export const WAITING_FILES_MAX = 8;
 export const HELD_FILE_BYTES_MIN: number = 2 * RELEASE_PIECE_BYTES;
 export const HELD_FILES_MAX = 128;
 
+/** A table that has not grown for this long is complete. If it is not, it is freed in one piece. */
+export const FINISHED_TABLE_MS = 10_000;
+
 /** Scan for new and deleted files after this much time or this many written bytes. */
 export const RELEASE_LOOK_MS = 1000;
 export const RELEASE_LOOK_BYTES: number = 16 * 1024 * 1024;

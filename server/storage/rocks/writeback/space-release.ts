@@ -7,6 +7,7 @@ import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { clearInterval, setInterval, sleep } from '../../../../lib/process/real-timers.ts';
 import {
+  FINISHED_TABLE_MS,
   HELD_FILE_BYTES_MIN,
   HELD_FILES_MAX,
   RELEASE_LOOK_MS,
@@ -21,6 +22,8 @@ export class SpaceRelease {
   readonly #directory: string;
   readonly #isInUse: (name: string) => boolean;
   readonly #held: Map<string, FileHandle> = new Map();
+  /** Tables that will stay too small to be held. A compressed store has hundreds. */
+  readonly #small: Set<string> = new Set();
   readonly #closing: AbortController = new AbortController();
   readonly #timer: NodeJS.Timeout;
   #looking: Promise<void> | undefined = undefined;
@@ -66,9 +69,13 @@ export class SpaceRelease {
         return release(file, () => signal.aborted || this.#waitingCount > WAITING_FILES_MAX);
       });
     }
+    for (const name of this.#small) if (!names.has(name)) this.#small.delete(name);
     for (const name of names) {
-      if (this.#held.has(name) || this.#held.size >= HELD_FILES_MAX) continue;
-      const file = await openIfLarge(path.join(this.#directory, name));
+      if (this.#held.size >= HELD_FILES_MAX) break;
+      if (this.#held.has(name) || this.#small.has(name)) continue;
+      const file = await openIfLarge(path.join(this.#directory, name), (ageMs) => {
+        if (name.endsWith('.sst') && ageMs > FINISHED_TABLE_MS) this.#small.add(name);
+      });
       if (file !== undefined) this.#held.set(name, file);
     }
   }
@@ -86,9 +93,15 @@ export async function removeInPieces(directory: string, signal: AbortSignal): Pr
   await rm(directory, { recursive: true, force: true });
 }
 
-async function openIfLarge(file: string): Promise<FileHandle | undefined> {
-  const sizeBytes = (await stat(file).catch(ignore))?.size ?? 0;
-  return sizeBytes < HELD_FILE_BYTES_MIN ? undefined : open(file, 'r+').catch(ignore);
+async function openIfLarge(
+  file: string,
+  onSmall?: (ageMs: number) => void,
+): Promise<FileHandle | undefined> {
+  const found = await stat(file).catch(ignore);
+  if (found === undefined) return undefined;
+  if (found.size >= HELD_FILE_BYTES_MIN) return open(file, 'r+').catch(ignore);
+  onSmall?.(Date.now() - found.mtimeMs);
+  return undefined;
 }
 
 async function release(file: FileHandle, isUrgent: () => boolean): Promise<void> {

@@ -14,6 +14,8 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -46,6 +48,22 @@ it('shrinks a deleted file, unless it is in use or has another link', async () =
   await expect.poll(() => sizes()[3]).toBe(RELEASE_PIECE_BYTES);
   await space.close();
   expect(sizes()).toEqual([LARGE, LARGE, LARGE, RELEASE_PIECE_BYTES]);
+});
+
+it('looks at a small file again only if it may still grow', async () => {
+  const directory = await temporaryDirectory();
+  const names = ['1.sst', '2.sst', '3.log'];
+  for (const name of names) writeFileSync(join(directory, name), '');
+  for (const name of ['1.sst', '3.log']) utimesSync(join(directory, name), 1, 1);
+  const space = new SpaceRelease(directory, () => false);
+  await space.look();
+  const sizes = largeFiles(directory, names);
+  await space.look();
+  for (const name of names) rmSync(join(directory, name));
+  await space.look();
+  await expect.poll(() => sizes().slice(1)).toEqual([RELEASE_PIECE_BYTES, RELEASE_PIECE_BYTES]);
+  await space.close();
+  expect(sizes()[0]).toBe(LARGE);
 });
 
 it.each([
