@@ -90,11 +90,14 @@ export const OUTPUT_BYTES_MAX: number = 16 << 20;
  */
 export const CONNECTION_QUEUE_BYTES_MAX: number = 256 << 20;
 
+/** A body of this size always passes through its stream's queue, where its memory is counted. */
+export const QUEUED_BODY_BYTES_MIN = 8192;
+
 /**
- * Payload pieces from this size on are handed out as they are; below, copying is cheaper than one
- * more write.
+ * Payload pieces from this size on are handed out as they are; below, copying is cheaper than two
+ * more writes. It is a whole frame of Go's client, and more than most Pods.
  */
-export const ZERO_COPY_BYTES_MIN = 8192;
+export const ZERO_COPY_BYTES_MIN = 16_384;
 
 /**
  * Output slabs double from the first to the second size: small for idle connections, a whole turn's

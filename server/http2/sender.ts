@@ -19,11 +19,11 @@ import {
   OUTPUT_BYTES_MAX,
   OUTPUT_HIGH_BYTES,
   PUMPED_FRAMES_MAX,
+  QUEUED_BODY_BYTES_MIN,
   SENT_PAYLOAD_BYTES_MAX,
   SERVING_FRAME_BYTES_MIN,
   STREAM_QUEUE_HIGH_BYTES,
   STREAM_QUEUE_LOW_BYTES,
-  ZERO_COPY_BYTES_MIN,
 } from './limits.ts';
 import { type QueueHost, SendQueue } from './send-queue.ts';
 import { Body, type Stream, type StreamSender } from './stream.ts';
@@ -290,7 +290,7 @@ export class Sender implements StreamSender, QueueHost {
 
   #fitsNow(stream: Stream, sizeBytes: number): boolean {
     return (
-      sizeBytes < ZERO_COPY_BYTES_MIN &&
+      sizeBytes < QUEUED_BODY_BYTES_MIN &&
       sizeBytes <= this.#initialStreamWindow + stream.sendCredit &&
       sizeBytes <= this.#window &&
       stream.queuedBytes === 0 &&
@@ -328,7 +328,7 @@ export class Sender implements StreamSender, QueueHost {
   #isHoarding(sizeBytes: number): boolean {
     const { pool, client } = this.#responses;
     if (this.#queuedBytes > this.#queuedBytesMax) return true;
-    if (sizeBytes < ZERO_COPY_BYTES_MIN || !pool.isOverdrawn) return false;
+    if (sizeBytes < QUEUED_BODY_BYTES_MIN || !pool.isOverdrawn) return false;
     return 2 * pool.bytesOf(client) >= pool.limitBytes;
   }
 

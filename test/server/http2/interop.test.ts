@@ -117,7 +117,7 @@ function patterned(length: number): Buffer {
 it('echoes small and large bodies to nghttp2, many at once', async () => {
   const { port } = await serve(echo);
   const session = connect(port);
-  const sizes = [0, 1, 100, 8191, 8192, 16_384, 65_535, 65_536, 1_000_000, 5_000_000];
+  const sizes = [0, 1, 100, 8191, 8192, 16_383, 16_384, 65_535, 65_536, 1_000_000, 5_000_000];
   const answers = await Promise.all(sizes.map((size) => ask(session, '/echo', patterned(size))));
   for (const [i, answer] of answers.entries()) {
     expect(answer.status).toBe(200);
