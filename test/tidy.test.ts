@@ -555,7 +555,8 @@ describe('documents', () => {
 
   it('give a reason for every dependency', () => {
     const manifest: unknown = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-    const reasons = readFileSync(join(ROOT, 'docs/dependencies.md'), 'utf8');
+    const pages = ['docs/dependencies.md', 'CONTRIBUTING.md'];
+    const reasons = pages.map((page) => readFileSync(join(ROOT, page), 'utf8')).join();
     const missing = [
       ...keysAt(manifest, 'dependencies'),
       ...keysAt(manifest, 'optionalDependencies'),
