@@ -49,7 +49,9 @@ export class Upload implements Holder {
 
   /** The request is whole and waits for the server. If `isLarge`, further uploads wait for it. */
   keep(client: Client, sizeBytes: number, isLarge: boolean): void {
-    if (isLarge || this.#claim !== undefined) {
+    // Any number of lapsed claims can end at once, and would take the share of other users.
+    const staysLapsed = this.#claim?.isLapsed === true && !this.#memory.uploads.hasRoom(client);
+    if (!staysLapsed && (isLarge || this.#claim !== undefined)) {
       this.#claim?.resize(0);
       this.#claim = new Hold(this.#memory.uploads, client);
       this.#claim.resize(sizeBytes);
