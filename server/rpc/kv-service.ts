@@ -359,8 +359,11 @@ class ReadTxnCall implements ReadListener, CallContent {
 
 function readTxn(deps: KvServiceDeps, call: UnaryCall, request: TxnRequest): void {
   const read = new ReadTxnCall(deps, call, request);
-  if (isSerializableTxn(request)) read.read();
-  else deps.proposer.readIndex(read);
+  if (isSerializableTxn(request)) {
+    // It succeeds without a quorum, which must not pass for a sign that writes do.
+    call.isWrite = false;
+    read.read();
+  } else deps.proposer.readIndex(read);
 }
 
 function compact(deps: KvServiceDeps, call: UnaryCall): void {

@@ -133,8 +133,8 @@ export interface RequestCall extends GrpcCall {
    * returns. Copy anything that must outlive it; decoders that copy key and value suffice.
    */
   message: Uint8Array;
-  /** True once `write` has let it run. */
-  readonly isWrite: boolean;
+  /** True once `write` has let it run, unless the handler finds that it needs no quorum. */
+  isWrite: boolean;
   /** Keeps the request for `proceed`, and counts its memory. May end the call. */
   defer(): void;
   /** Runs the handler of a deferred call, unless that has ended. */

@@ -33,6 +33,9 @@ function sceneOf(kind: Crowd['kind'], count: number, hasUsers = false) {
   return { seed: 1, crowds: [{ ...USUAL, kind, count }], hasUsers, losesQuorum: false };
 }
 
+it('ends waiting writes in time without a quorum, while serializable transactions succeed', () =>
+  play(new SimServer(), { ...sceneOf('uploads', 60, true), losesQuorum: true }));
+
 function withoutTicks(pool: 'responses' | 'uploads'): SimServer {
   const server = new SimServer();
   server.grpc.memory[pool].tick = () => undefined;
