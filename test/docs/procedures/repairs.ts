@@ -107,13 +107,8 @@ async function changeMembers(site: Site): Promise<void> {
 
   const revision = await cluster.revision();
   await first.sh('systemctl stop etcd; rm /var/lib/etcd/member/rocks/CURRENT');
-  await first.follow(
-    MEMBERS.saveDamaged,
-    async () =>
-      ok(
-        JSON.parse(await first.sh('etcdutl snapshot status saved.db -w json')).revision >= revision,
-      ),
-    { '<its directory>': '/var/lib/etcd' },
+  await first.follow(MEMBERS.saveDamaged, async () =>
+    ok(JSON.parse(await first.sh('etcdutl snapshot status saved.db -w json')).revision >= revision),
   );
 }
 
