@@ -3,6 +3,7 @@
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { Credentials } from '../../client/token.ts';
+import { patience } from '../support/until.ts';
 import type { AnswerSample, ListedSample } from './sample.ts';
 import type { World } from './world.ts';
 
@@ -125,7 +126,7 @@ export class MemberProbes {
     if (url === undefined) return undefined;
     const client = new EtcdClient({
       endpoints: [url],
-      dialTimeoutMs: ASK_TIMEOUT_MS,
+      dialTimeoutMs: statusTimeoutMs(),
       ...(tls === undefined ? {} : { tls }),
       ...(this.#credentials === undefined ? {} : { credentials: this.#credentials }),
     });
@@ -138,7 +139,7 @@ export class MemberProbes {
 
   async #askOne(name: string, probe: Probe): Promise<void> {
     probe.isAsking = true;
-    const signal = AbortSignal.timeout(ASK_TIMEOUT_MS);
+    const signal = AbortSignal.timeout(statusTimeoutMs());
     try {
       const status = await probe.client.maintenance.status({ signal });
       const { memberId = 0n, clusterId = 0n } = status.header ?? {};
@@ -167,6 +168,14 @@ export class MemberProbes {
     this.#probes.get(name)?.client.close();
     this.#probes.delete(name);
   }
+}
+
+/**
+ * Grows like the age that the oracle allows an answer. A timeout costs the connection, and a new
+ * one is slower still, so with a fixed limit a busy observer would never hear a healthy member.
+ */
+function statusTimeoutMs(): number {
+  return Math.round(ASK_TIMEOUT_MS * patience());
 }
 
 /** The Pod's name in "http://name.cluster-peers.namespace.svc:2380". */
