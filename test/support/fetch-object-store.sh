@@ -19,7 +19,7 @@ fetch() {
   shift
   [ -d "$folder" ] && return
   part=$(mktemp -d "$cache/part.XXXXXX")
-  "$@" "$part/root" >&2 && mv -T "$part/root" "$folder" 2>/dev/null
+  "$@" "$part/root" >&2 && mv -T "$part/root" "$folder" 2>/dev/null || true
   rm -rf "$part"
   [ -d "$folder" ]
 }
