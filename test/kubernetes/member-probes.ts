@@ -41,13 +41,13 @@ export class MemberProbes {
   /** From now on members are called with these certificates, or in plain text. */
   encrypt(tls: TlsOptions | undefined): void {
     this.#tls = tls;
-    this.close();
+    for (const [name, probe] of [...this.#probes]) this.#reconnect(name, probe, 0);
   }
 
   /** From now on members are called by this user. */
   logIn(credentials: Credentials): void {
     this.#credentials = credentials;
-    this.close();
+    for (const [name, probe] of [...this.#probes]) this.#reconnect(name, probe, 0);
   }
 
   /** Asks all of `pods` that are not being asked. Returns at once. */
@@ -153,15 +153,19 @@ export class MemberProbes {
       };
     } catch {
       // Another connection: the old one waits long before it dials again.
-      if (this.#probes.get(name) !== probe) return;
-      this.#drop(name);
-      const next = this.#probe(name, probe.podUid);
-      if (next === undefined) return;
-      next.answer = probe.answer;
-      next.notBeforeMs = Date.now() + PATIENCE_MS;
+      if (this.#probes.get(name) === probe) this.#reconnect(name, probe, PATIENCE_MS);
     } finally {
       probe.isAsking = false;
     }
+  }
+
+  /** Keeps the last answer: a member is not down because the observer has hung up. */
+  #reconnect(name: string, { podUid, answer }: Probe, delayMs: number): void {
+    this.#drop(name);
+    const next = this.#probe(name, podUid);
+    if (next === undefined) return;
+    next.answer = answer;
+    next.notBeforeMs = Date.now() + delayMs;
   }
 
   #drop(name: string): void {
