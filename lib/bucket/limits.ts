@@ -17,7 +17,7 @@ export const KEYS_MS_MAX = 305_000;
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** A server may be silent for this long while it verifies and joins the parts of a large file. */
 export const SILENCE_TIMEOUT_MS = 120_000;
-/** With the SDK's exponential backoff, the last attempt comes after about ten seconds. */
+/** Each may wait for a timeout. After broken connections, AWS's pauses add up to about a second. */
 export const ATTEMPTS_MAX = 6;
 
 /** A temporary file that has not grown for a day has been abandoned. */
