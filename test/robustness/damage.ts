@@ -23,7 +23,7 @@ import { invariant } from '../support/failure.ts';
 import { describe as describeExit } from '../support/member-process.ts';
 import { run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { withTimeout } from '../support/until.ts';
+import { until, withTimeout } from '../support/until.ts';
 import { delay, expect, expectNothing, fatalLines, Scenario } from './scenario.ts';
 
 const END_TIMEOUT_MS = 30_000;
@@ -31,6 +31,8 @@ const READY_LINE = 'ready to serve client requests';
 const RECORD_ALIGNMENT_BYTES = 8;
 const SECTOR_BYTES = 512;
 const NOBODY = 65_534;
+/** For writing 320 MB, which takes minutes on a busy machine. */
+const FILL_TIMEOUT_MS = 300_000;
 /** Longer than the 30 s between two purges. */
 const PURGE_TIMEOUT_MS = 75_000;
 
@@ -179,7 +181,7 @@ async function fillDisk(scenario: Scenario, mebibytes: number): Promise<string> 
   const member = await scenario.start({ prefix: [...unshare, 'sh', '-c', script, 'sh'] });
   const calls = scenario.calls(member);
   const load = scenario.load(calls, { valueBytes: 100_000 });
-  const exit = await withTimeout(member.exited, 2 * END_TIMEOUT_MS);
+  const exit = await withTimeout(member.exited, FILL_TIMEOUT_MS);
   expect(exit !== undefined, 'the member goes on without space');
   expectNothing(await load.stop());
   expect(exit?.code === 1, `ended with ${exit === undefined ? 'nothing' : describeExit(exit)}`);
@@ -265,25 +267,16 @@ async function purge(scenario: Scenario): Promise<string> {
   const calls = scenario.calls(member);
   const segments = (): number => segmentNames(scenario.dataDir).length;
   const load = scenario.load(calls, { valueBytes: 200_000, writerCount: 4 });
-  const endMs = performance.now() + PURGE_TIMEOUT_MS;
   // Names count up: the highest tells how many were ever written.
   const cut = (): number => Number.parseInt(segmentNames(scenario.dataDir).at(-1) ?? '', 16);
-  while (cut() < 5 && performance.now() < endMs) await delay(50);
+  await until('six segments are written', () => cut() >= 5, FILL_TIMEOUT_MS);
   expectNothing(await load.stop());
   const most = cut() + 1;
-  expect(most > 5, `only ${most} segments were written in time`);
-  await delayUntil(() => segments() <= 2, endMs + PURGE_TIMEOUT_MS);
+  await until('segments are purged', () => segments() <= 2, PURGE_TIMEOUT_MS);
   await member.kill();
   const again = await scenario.start({ args });
   await scenario.compare(scenario.calls(again));
   return `${most} segments written, ${segments()} left`;
-}
-
-async function delayUntil(holds: () => boolean, endMs: number): Promise<void> {
-  while (!holds()) {
-    expect(performance.now() < endMs, 'segments were not purged in time');
-    await delay(200);
-  }
 }
 
 /** The text of the one fatal line a failed start must leave. */
