@@ -10,7 +10,8 @@ import { until } from '../support/until.ts';
 import { type Block, commandsOf, placeOf } from './blocks.ts';
 import type { Site } from './site.ts';
 
-const COMMAND_MS = 300_000;
+/** The loop that erases a value starts etcdctl 330 times, which takes minutes on a busy machine. */
+const COMMAND_MS = 600_000;
 const RETRY_MS = 60_000;
 /** The only refusals for which the manual says "wait and retry". */
 const WAIT_AND_RETRY = /unhealthy cluster|learner member which is in sync with leader/;
