@@ -19,7 +19,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -31,7 +31,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups:
@@ -161,7 +161,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -199,7 +199,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -232,7 +232,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -253,7 +253,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups:
@@ -282,7 +282,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -303,7 +303,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   type: ClusterIP
@@ -326,7 +326,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 1
@@ -341,7 +341,7 @@ spec:
         app.kubernetes.io/instance: etcd-ts-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: etcd-ts
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
         app.kubernetes.io/managed-by: kubectl
     spec:
       serviceAccountName: etcd-ts-operator
@@ -354,7 +354,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: ghcr.io/etcd-ts/etcd-ts:v0.4.0
+          image: ghcr.io/etcd-ts/etcd-ts:v0.5.0
           imagePullPolicy: IfNotPresent
           command:
             - etcd-ts-operator
@@ -371,7 +371,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             - name: AGENT_IMAGE
-              value: ghcr.io/etcd-ts/etcd-ts:v0.4.0
+              value: ghcr.io/etcd-ts/etcd-ts:v0.5.0
           ports:
             - name: metrics
               containerPort: 8080

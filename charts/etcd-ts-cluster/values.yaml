@@ -88,4 +88,4 @@ metrics:
 
 tests:
   # -- Image of `helm test`, which needs an etcdctl in its PATH.
-  image: ghcr.io/etcd-ts/etcd-ts:v0.4.0
+  image: ghcr.io/etcd-ts/etcd-ts:v0.5.0

@@ -37,6 +37,7 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
     'EtcdCluster.spec.tls.client.ignoreCommonName',
     'EtcdCluster.spec.tls.peer.crlSecretRef',
   ],
+  '0.5.0': [],
 };
 
 /** Their loss changes neither who has access nor what is stored. Any other field is refused. */

@@ -12,6 +12,7 @@ export const RELEASES = {
   '0.3.0': 'a57f8440b9b16241ef06749ce4b461987b43eff9',
   // It calls itself 0.3.0 too, and has no image tag of its own.
   '0.3.0-ac8daf93': 'ac8daf935a4a0ea305da1d8febc1cd94ee4cfb83',
+  '0.4.0': 'bee6cfc801151da92b57428777f3699ea5793525',
 } as const;
 
 export type Release = keyof typeof RELEASES;
