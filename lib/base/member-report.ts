@@ -1,4 +1,4 @@
-// What a member tells the consoles of its cluster about its own state.
+// What a member tells its peers, their consoles and the operator about its own state.
 
 export const ARCHIVE_PROBLEMS = [
   'denied',
@@ -27,3 +27,39 @@ export interface MemberReport {
 
 /** Among the errors of a member's status while its disk is below the reserve. */
 export const DISK_NEARLY_FULL = 'etcdserver: the disk is nearly full';
+
+/**
+ * How fit a member is to lead, and to be relied on, best first. The worst that applies counts.
+ *
+ * - `slow`: its disk has long been much slower than those of a quorum.
+ * - `short`: its disk is below the reserve. It still serves and votes.
+ * - `damaged`: its store is or may be damaged, or differs from the cluster's. It still votes.
+ * - `unavailable`: it acknowledges no writes, because its disk hangs, it has stepped back for a
+ *   full disk, or its store is closed for a repair.
+ */
+export const FITNESS_ORDER = ['fit', 'slow', 'short', 'damaged', 'unavailable'] as const;
+
+export type Fitness = (typeof FITNESS_ORDER)[number];
+
+/** Sorts the fittest first: negative if `a` is fitter than `b`. */
+export function compareFitness(a: Fitness, b: Fitness): number {
+  return FITNESS_ORDER.indexOf(a) - FITNESS_ORDER.indexOf(b);
+}
+
+/** The parts of a member's status that show its fitness. Go etcd sends none of them. */
+export interface FitnessSigns {
+  /** Releases up to 0.4.0 send none, and a later release may know more values. */
+  readonly fitness?: unknown;
+  readonly isUnavailable?: boolean | undefined;
+  readonly isDamaged?: boolean | undefined;
+  readonly isDiskNearlyFull?: boolean | undefined;
+}
+
+/** The published fitness, or else what the other signs show. A member that says nothing is fit. */
+export function fitnessOf(signs: FitnessSigns): Fitness {
+  const published = FITNESS_ORDER.find((fitness) => fitness === signs.fitness);
+  if (published !== undefined) return published;
+  if (signs.isUnavailable === true) return 'unavailable';
+  if (signs.isDamaged === true) return 'damaged';
+  return signs.isDiskNearlyFull === true ? 'short' : 'fit';
+}

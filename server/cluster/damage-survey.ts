@@ -1,5 +1,6 @@
 // Finds a damaged member's peers, and what they can do for it.
 
+import { compareFitness, fitnessOf } from '../../lib/base/member-report.ts';
 import { ConfChangeType, decodeConfChange, EntryType } from '../../lib/proto/gen/raft.ts';
 import type { ConfState, Entry } from '../raft/types.ts';
 import type { ClusterSurvey, PeerState } from '../repair/repair-plan.ts';
@@ -60,6 +61,7 @@ interface Answer {
 
 function stateOf({ peer, url, status }: Answer, corruptIds: readonly unknown[]): PeerState {
   const { isHealthy, isLeader, appliedIndex, sizeBytes, diskBytes = sizeBytes } = status;
+  const fitness = fitnessOf({ fitness: status['fitness'], isDamaged: isHealthy === false });
   const store = {
     appliedIndex: Number(appliedIndex),
     // A compressed store takes less than its size.
@@ -70,7 +72,7 @@ function stateOf({ peer, url, status }: Answer, corruptIds: readonly unknown[]):
     id: peer.id,
     url,
     isVoter: !peer.isLearner,
-    isHealthy: isHealthy !== false,
+    isHealthy: isHealthy === true || compareFitness(fitness, 'damaged') < 0,
     // An alarm with the ID 0 does not know which member has diverged.
     isCorrupt: [peer.id, 0n].some((id) => corruptIds.includes(formatId(id))),
     store: isHealthy === undefined ? undefined : store,

@@ -4,6 +4,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../../lib/base/logger.ts';
 import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
+import { AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import { AuthStore } from '../auth/auth-store.ts';
 import { MembershipMetrics } from '../cluster/membership-metrics.ts';
@@ -138,7 +139,9 @@ export async function createMember(
   return {
     ...base,
     node,
-    disk: new DiskHealth(node.stalls, repair, config.disk, registry),
+    disk: new DiskHealth(node.stalls, repair, config.disk, registry, () =>
+      alarms.list(AlarmType.corrupt).some(({ memberId }) => memberId === metadata.nodeId),
+    ),
     access: createCallAccess({ ...base, node }, logging.logger('identity/callers.ts')),
     duties: createDuties(base, node, logging, hooks),
     watchPump: new WatchPump(store.watchHub, timeOf(host), hooks.network.flush),

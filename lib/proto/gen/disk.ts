@@ -56,6 +56,7 @@ export interface DiskStatusResponse {
   readonly lastScrubMs: number;
   readonly lastRepairMs: number;
   readonly lastRepaired: string;
+  readonly fitness: string;
 }
 
 export function createDiskStatusResponse(partial: Partial<DiskStatusResponse> = {}): DiskStatusResponse {
@@ -66,6 +67,7 @@ export function createDiskStatusResponse(partial: Partial<DiskStatusResponse> = 
     lastScrubMs: partial.lastScrubMs ?? 0,
     lastRepairMs: partial.lastRepairMs ?? 0,
     lastRepaired: partial.lastRepaired ?? '',
+    fitness: partial.fitness ?? '',
   };
 }
 
@@ -77,6 +79,7 @@ export function readDiskStatusResponse(r: Reader, end: number): DiskStatusRespon
   let lastScrubMs = 0;
   let lastRepairMs = 0;
   let lastRepaired = '';
+  let fitness = '';
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -104,12 +107,16 @@ export function readDiskStatusResponse(r: Reader, end: number): DiskStatusRespon
         lastRepaired = r.string();
         break;
       }
+      case 58: {
+        fitness = r.string();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('DiskStatusResponse: field beyond the end');
-  return { stalledMs, damage, advice, lastScrubMs, lastRepairMs, lastRepaired };
+  return { stalledMs, damage, advice, lastScrubMs, lastRepairMs, lastRepaired, fitness };
 }
 
 export function decodeDiskStatusResponse(
@@ -128,6 +135,7 @@ export function sizeDiskStatusResponse(m: DiskStatusResponse): number {
   if (m.lastScrubMs !== 0) size += 1 + sizeInt64(m.lastScrubMs);
   if (m.lastRepairMs !== 0) size += 1 + sizeInt64(m.lastRepairMs);
   if (m.lastRepaired !== '') size += 1 + sizeString(m.lastRepaired);
+  if (m.fitness !== '') size += 1 + sizeString(m.fitness);
   return size;
 }
 
@@ -156,6 +164,10 @@ export function writeDiskStatusResponse(m: DiskStatusResponse, out: Uint8Array, 
   if (m.lastRepaired !== '') {
     out[o++] = 50;
     o = writeString(m.lastRepaired, out, o);
+  }
+  if (m.fitness !== '') {
+    out[o++] = 58;
+    o = writeString(m.fitness, out, o);
   }
   return o;
 }

@@ -1,7 +1,7 @@
 // The health of a member's disk, for the call gate, probes, status and metrics. It combines the
 // node's stalls, the state of the repair machine and the scrubber's findings.
 
-import { DISK_NEARLY_FULL } from '../../../lib/base/member-report.ts';
+import { DISK_NEARLY_FULL, type Fitness } from '../../../lib/base/member-report.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { DiskStatusResponse, ScrubFinding } from '../../../lib/proto/gen/disk.ts';
 import type { DiskConfig } from '../../config/config-disk.ts';
@@ -50,6 +50,7 @@ export class DiskHealth implements DiskPort {
   readonly #stalls: StallGuard;
   readonly #repair: RepairMachine;
   readonly #config: DiskConfig;
+  readonly #hasCorruptAlarm: () => boolean;
   readonly #listeners: ((problem: string | undefined) => void)[] = [];
   #wasOut = false;
 
@@ -58,7 +59,9 @@ export class DiskHealth implements DiskPort {
     repair: RepairMachine,
     config: DiskConfig,
     registry: MetricRegistry,
+    hasCorruptAlarm: () => boolean,
   ) {
+    this.#hasCorruptAlarm = hasCorruptAlarm;
     this.#stalls = stalls;
     this.#repair = repair;
     this.#config = config;
@@ -99,9 +102,16 @@ export class DiskHealth implements DiskPort {
     return this.problem === undefined && this.#repair.state !== 'suspect';
   }
 
-  /** The store is or may be damaged. */
+  /** The store is or may be damaged. The machine of a member in memory stays closed. */
   get isSuspect(): boolean {
-    return this.#repair.state !== 'healthy';
+    return this.#repair.state !== 'healthy' && this.#repair.state !== 'closed';
+  }
+
+  get fitness(): Fitness {
+    if (this.#stalls.state !== 'healthy' || this.space === 'out') return 'unavailable';
+    if (this.isSuspect || this.#hasCorruptAlarm()) return 'damaged';
+    if (this.space === 'short') return 'short';
+    return this.#stalls.isSlow ? 'slow' : 'fit';
   }
 
   /** Why the member refuses clients, if it does. */
@@ -153,6 +163,7 @@ export class DiskHealth implements DiskPort {
       lastScrubMs: this.checks?.completedMs ?? 0,
       lastRepairMs: record.repairedMs,
       lastRepaired: record.repaired,
+      fitness: this.fitness,
     };
   }
 

@@ -1,7 +1,7 @@
 // What a member tells its peers and consoles about itself: while it runs, and during a repair.
 
 import { createServer, type Server } from 'node:http';
-import type { MemberReport } from '../../../lib/base/member-report.ts';
+import type { Fitness, MemberReport } from '../../../lib/base/member-report.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { formatId } from '../../cluster/member.ts';
 import { REPORTED_TEXT_LENGTH_MAX } from '../../cluster/transport/limits.ts';
@@ -21,6 +21,7 @@ const short = (text: string): string => text.slice(0, REPORTED_TEXT_LENGTH_MAX);
 
 /** For duties/peer-spaces.ts. */
 interface SpaceStatus {
+  readonly fitness: Fitness;
   readonly space: SpaceState;
   /** On the leader, the members that it hears from, in hexadecimal. */
   readonly followerIds: readonly string[];
@@ -40,6 +41,7 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
       .list()
       .flatMap(({ alarm, memberId }) => (alarm === AlarmType.corrupt ? formatId(memberId) : [])),
     isLeader: node.isLeader,
+    fitness: disk.fitness,
     space: disk.space,
     backlog: node.isLeader ? backlogOf(storage.log) : [],
     followerIds: raft
