@@ -1,54 +1,101 @@
-// Tracks whether this member hears from a leader. While it does not, no proposal leaves it, so
-// the requests that arrive meanwhile are certain to have had no effect.
+// Tracks whether this member hears from a leader, and whether the other members can have one.
+// Without a leader no proposal leaves this member, so the requests that arrive meanwhile are certain
+// to have had no effect.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
-import { CUT_OFF_ELECTION_TIMEOUTS } from './limits.ts';
+import { type MemberId, type Message, MessageType } from '../raft/types.ts';
+import { CUT_OFF_ELECTION_TIMEOUTS, LEADERLESS_PEER_ELECTION_TIMEOUTS } from './limits.ts';
 
 /** One unbroken period without a leader. Each period is another object. */
 export interface LeaderAbsence {
-  /** It has lasted longer than an election does. */
+  /**
+   * The period has lasted longer than an election, and the other members may have a leader. False
+   * while the quorum is known to be lost, since no member could serve a client then.
+   */
   readonly isCutOff: boolean;
 }
 
+interface TrackedAbsence {
+  readonly sinceMs: number;
+  ticks: number;
+  isCutOff: boolean;
+  /** The tick at which each peer was last seen to be down or without a leader. */
+  readonly leaderlessPeers: Map<MemberId, number>;
+}
+
 export interface LeaderContactDeps {
-  readonly raft: Pick<RawNode, 'leader' | 'isLeaderSilent'>;
+  readonly raft: Pick<RawNode, 'leader' | 'isLeaderSilent' | 'confState'>;
+  readonly memberId: MemberId;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called once per absence, with the time at which it began. */
+  /** Called when the member becomes cut off, with the time at which it lost its leader. */
   readonly onCutOff: (sinceMs: number) => void;
 }
 
 export class LeaderContact {
   readonly #deps: LeaderContactDeps;
   readonly #cutOffTicks: number;
-  #absence: { readonly sinceMs: number; ticks: number; isCutOff: boolean } | undefined = undefined;
+  readonly #leaderlessPeerTicks: number;
+  #absence: TrackedAbsence | undefined = undefined;
 
   constructor(deps: LeaderContactDeps, electionTicks: number) {
     this.#deps = deps;
-    this.#cutOffTicks = CUT_OFF_ELECTION_TIMEOUTS * electionTicks;
+    this.#cutOffTicks = Math.ceil(CUT_OFF_ELECTION_TIMEOUTS * electionTicks);
+    this.#leaderlessPeerTicks = LEADERLESS_PEER_ELECTION_TIMEOUTS * electionTicks;
   }
 
   /** Undefined while proposals may go to Raft. Whoever proposes must ask immediately before. */
   absence(): LeaderAbsence | undefined {
     const { raft, clock, logger } = this.#deps;
     if (raft.leader === 0n || raft.isLeaderSilent) {
-      this.#absence ??= { sinceMs: clock.monotonicMs(), ticks: 0, isCutOff: false };
+      this.#absence ??= {
+        sinceMs: clock.monotonicMs(),
+        ticks: 0,
+        isCutOff: false,
+        leaderlessPeers: new Map(),
+      };
     } else if (this.#absence !== undefined) {
-      if (this.#absence.isCutOff) logger.info('in contact with a leader again');
+      if (this.#absence.ticks >= this.#cutOffTicks) logger.info('in contact with a leader again');
       this.#absence = undefined;
     }
     return this.#absence;
+  }
+
+  /** Notes a peer's message. A peer that asks for a vote or grants one has no leader. */
+  onMessage({ type, from, reject }: Message): void {
+    if (this.#absence === undefined) return;
+    const isRequest = type === MessageType.preVote || type === MessageType.vote;
+    const isResponse = type === MessageType.preVoteResp || type === MessageType.voteResp;
+    if (isRequest || (isResponse && !reject)) this.onLeaderlessPeer(from);
+  }
+
+  /** Notes a peer that follows no leader, such as one that refuses connections. */
+  onLeaderlessPeer(id: MemberId): void {
+    this.#absence?.leaderlessPeers.set(id, this.#absence.ticks);
   }
 
   /** Counts ticks, not time, because a process that was paused has had no chance to listen. */
   tick(): void {
     this.absence();
     const absence = this.#absence;
-    if (absence === undefined || absence.isCutOff || ++absence.ticks < this.#cutOffTicks) return;
-    absence.isCutOff = true;
-    this.#deps.logger.warn('no contact with a leader; this member is cut off, or quorum is lost');
-    this.#deps.onCutOff(absence.sinceMs);
+    if (absence === undefined || ++absence.ticks < this.#cutOffTicks) return;
+    if (absence.ticks === this.#cutOffTicks) {
+      this.#deps.logger.warn('no contact with a leader; this member is cut off, or quorum is lost');
+    }
+    const wasCutOff = absence.isCutOff;
+    absence.isCutOff = this.#mayOthersHaveQuorum(absence);
+    if (absence.isCutOff && !wasCutOff) this.#deps.onCutOff(absence.sinceMs);
+  }
+
+  #mayOthersHaveQuorum({ ticks, leaderlessPeers }: TrackedAbsence): boolean {
+    const { raft, memberId } = this.#deps;
+    for (const [id, seenTick] of leaderlessPeers) {
+      if (ticks - seenTick > this.#leaderlessPeerTicks) leaderlessPeers.delete(id);
+    }
+    const { voters } = raft.confState();
+    const unknown = voters.filter((id) => id !== memberId && !leaderlessPeers.has(id));
+    return 2 * unknown.length > voters.length;
   }
 }

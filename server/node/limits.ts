@@ -61,6 +61,12 @@ export const READ_INDEX_RETRY_MS = 500;
 export const CUT_OFF_ELECTION_TIMEOUTS = 2;
 
 /**
+ * A peer counts as leaderless for this many election timeouts after it has shown so. A voter
+ * without a leader asks for votes at least once in two.
+ */
+export const LEADERLESS_PEER_ELECTION_TIMEOUTS = 3;
+
+/**
  * etcd: lessor.go defaultLeaseRevokeRate: at most 1000 revocations per second, checked twice a
  * second.
  */

@@ -287,6 +287,7 @@ export class Node implements Proposer {
     }
     const usable = message.type === MessageType.prop ? this.#foreign.usablePart(message) : message;
     if (usable === undefined) return ignored('malformed');
+    this.contact.onMessage(usable);
     const result = this.#deps.raft.step(usable);
     this.#loop.wake();
     return result;

@@ -53,6 +53,7 @@ function createRaftPort({ node, raft, membership, v2Traffic }: MemberParts): Raf
     },
     reportGone: (id) => {
       raft.reportGone(id);
+      node.contact.onLeaderlessPeer(id);
       node.wake();
     },
     reportConnected: (id, incarnation) => raft.reportConnected(id, incarnation),

@@ -113,6 +113,43 @@ describe('calls', () => {
   });
 });
 
+describe('where the others can have no leader either', () => {
+  const from = (id: bigint, type: number, reject = false) =>
+    world.node.step(createMessage({ type, from: id, to: 1n, term: 3, reject }));
+
+  function repeatFor(seconds: number, signal: () => void): void {
+    for (let i = 0; i < seconds; i++) {
+      world.time.advance(1000);
+      signal();
+    }
+  }
+
+  it.each([
+    ['refuses connections', () => world.node.contact.onLeaderlessPeer(3n)],
+    ['asks for votes', () => from(3n, MessageType.preVote)],
+    ['grants a vote', () => from(3n, MessageType.preVoteResp)],
+  ])('calls wait while a peer %s, and move once it is silent', (_, signal) => {
+    const read = begin('Range', encodeRangeRequest(createRangeRequest({ key })));
+    repeatFor(3, signal);
+    const write = begin('Put', PUT);
+    repeatFor(3, signal);
+    expect([read.ended, write.ended]).toEqual([undefined, undefined]);
+    world.time.advance(3200);
+    expect(write.ended?.status).toBe(GrpcStatus.deadlineExceeded);
+  });
+
+  it.each([
+    { voters: [1n, 2n], down: [], isCutOff: false },
+    { voters: [1n, 2n, 3n], down: [9n], isCutOff: true },
+    { voters: [1n, 2n, 3n, 4n, 5n], down: [5n], isCutOff: true },
+    { voters: [1n, 2n, 3n, 4n, 5n], down: [4n, 5n], isCutOff: false },
+  ])('counts the voters: $voters without $down', ({ voters, down, isCutOff }) => {
+    world = new RpcWorld({ voters }).start();
+    repeatFor(4, () => down.map((id) => world.node.contact.onLeaderlessPeer(id)));
+    expect(world.node.contact.absence()).toMatchObject({ isCutOff });
+  });
+});
+
 it('ends the keep-alive streams of clientv3 that were open before the cut', () => {
   const leases = { renew: () => undefined };
   const table = createLeaseService({ access: world.access, leases, revision: () => 1, redirects });
