@@ -116,7 +116,7 @@ export class Node implements Proposer {
   readonly #deps: NodeDeps;
   readonly #options: NodeOptions;
   readonly #requestTimeoutMs: number;
-  readonly #proposals: Proposals = new Proposals();
+  readonly #proposals: Proposals = new Proposals(() => this.#deps.metrics.proposalsFailed.inc());
   readonly #foreign: ForeignProposals;
   readonly #reads: ReadIndexQueue;
   readonly #entries: EntryApplier;

@@ -80,6 +80,12 @@ export class Proposals {
   /** Ids ascend in the order proposed, which is the order of the deadlines. */
   readonly #byId: NumberMap<Proposal> = new NumberMap();
   readonly #byIndex: NumberMap<Proposal> = new NumberMap();
+  readonly #onDropped: (() => void) | undefined;
+
+  /** `onDropped` is called for each proposal whose call ended before Raft accepted it. */
+  constructor(onDropped?: () => void) {
+    this.#onDropped = onDropped;
+  }
 
   /** Pending requests in either stage. */
   get pendingCount(): number {
@@ -110,7 +116,10 @@ export class Proposals {
     let kept = 0;
     for (const proposal of queue) {
       if (proposal.listener?.caller?.finished !== true) queue[kept++] = proposal;
-      else this.settle(proposal, new EtcdError('canceled'));
+      else {
+        this.#onDropped?.();
+        this.settle(proposal, new EtcdError('canceled'));
+      }
     }
     if (kept < queue.length) queue.length = kept;
     return queue;

@@ -78,6 +78,13 @@ describe('calls', () => {
     expect(proposals()).toEqual([]);
   });
 
+  it('count as one failed proposal if their client gives up', () => {
+    world.time.advance(1000);
+    begin('Put', PUT).stop(GrpcStatus.deadlineExceeded, 'context deadline exceeded');
+    world.time.advance(8000);
+    expect(world.registry.print()).toContain('etcd_server_proposals_failed_total 1\n');
+  });
+
   it('are not sent away once a leader has had them, however briefly it was back', () => {
     const before = begin('Put', PUT);
     world.time.advance(3000);
