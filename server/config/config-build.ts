@@ -51,6 +51,7 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
     leaderPriority: values.count('leader-priority'),
     preVote: values.isOn('pre-vote'),
     fastFailover: values.isOn('fast-failover'),
+    redirectWatchesWhenCutOff: values.isOn('redirect-watches-when-cut-off'),
     redirectWhenCutOff: values.isOn('redirect-when-cut-off'),
     clusterVersionMax: readVersion(values.text('cluster-version-max')),
     autoCompaction,

@@ -70,7 +70,10 @@ export class Redirects {
     this.#waiting.push({ call, absence, dueMs: call.startedMs + REDIRECT_STREAM_MS });
   }
 
-  /** A stream that requires a leader is left to the gate, since its client wants to be told. */
+  /**
+   * Registers a watch stream, with --redirect-watches-when-cut-off only. A stream that requires a
+   * leader is left to the gate, since its client wants to be told.
+   */
   addWatch(call: GrpcCall, stream: WatchStream): void {
     if (isClientV3(call) && call.metadata('hasleader') !== 'true') this.#watches.set(call, stream);
   }

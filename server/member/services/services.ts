@@ -126,7 +126,7 @@ export function createServices(
     createWatchService({
       ...shared,
       hub: store.watchHub,
-      redirects,
+      redirects: config.redirectWatchesWhenCutOff ? redirects : undefined,
       openShare: tenancy.openShare,
       onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
       stats: store.stats,

@@ -188,7 +188,7 @@ it('ends a keep-alive stream that waits for the token of another member', () => 
   expect(calls.map(({ ended }) => ended?.status)).toEqual([GrpcStatus.unavailable, undefined]);
 });
 
-describe('watches', () => {
+describe('watches with --redirect-watches-when-cut-off', () => {
   function watch(metadata: Record<string, string>, ...requests: object[]) {
     const { store, time, header, access } = world;
     new WatchPump(store.watchHub, { clock: time, scheduler: time }, () => undefined);
