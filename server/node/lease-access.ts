@@ -34,6 +34,7 @@ export interface LeaseAccessDeps {
   /** Waits until this member's role is confirmed and it has applied the current commit index. */
   readonly readIndex: Proposer['readIndex'];
   readonly leadership: Leadership;
+  readonly hasLeader: () => boolean;
   /** Forwards to the leader. Fails with notLeader if none is known or it has stepped down. */
   readonly leader: LeaderLeases;
 }
@@ -203,7 +204,7 @@ export class LeaseAccess {
     atLeader: (done: (result: T | EtcdError) => void) => void,
     done: (result: T | EtcdError) => void,
   ): void {
-    const { lessor, clock, scheduler, requestTimeoutMs } = this.#deps;
+    const { lessor, clock, scheduler, requestTimeoutMs, hasLeader } = this.#deps;
     const deadlineMs = clock.monotonicMs() + requestTimeoutMs;
     const isFinal = (result: T | EtcdError): boolean =>
       !(result instanceof EtcdError) || FINAL_ERRORS.has(result.code);
@@ -218,8 +219,8 @@ export class LeaseAccess {
     };
     const onRemote = (remote: T | EtcdError): void => {
       if (isFinal(remote)) done(remote);
-      else if (clock.monotonicMs() >= deadlineMs) done(new EtcdError('timeout'));
-      else scheduler.after(LEADER_RETRY_MS, attempt);
+      else if (clock.monotonicMs() < deadlineMs) scheduler.after(LEADER_RETRY_MS, attempt);
+      else done(new EtcdError(hasLeader() ? 'timeout' : 'noLeader'));
     };
     attempt();
   }

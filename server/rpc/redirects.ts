@@ -3,7 +3,7 @@
 // A client's other endpoints are unknown here: all of this must also be harmless if it has none.
 
 import type { Clock } from '../../lib/base/clock.ts';
-import { EtcdError, GrpcStatus } from '../../lib/base/errors.ts';
+import { EtcdError, GrpcStatus, OUT_OF_SERVICE } from '../../lib/base/errors.ts';
 import { decodeRangeRequest, decodeTxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
@@ -27,8 +27,26 @@ import { hasMoreOps } from './txn-size.ts';
 const REDIRECTED =
   /^\/etcdserverpb\.(KV\/(?!RangeStream)|Lease\/(?!LeaseLeases)|Auth\/|Cluster\/(?!MemberPromote)|Maintenance\/Alarm)/;
 
-/** Not etcd's "no leader", after which clientv3 would close its watches. */
-const CUT_OFF = 'etcdserver: this member has no contact with a leader';
+/** The status with which a call is sent away. */
+type Ending = Pick<EtcdError, 'status' | 'message'>;
+
+/** Ends a unary call. clientv3 repeats even a write after this status. */
+const CALL_ENDING: Ending = new EtcdError('deadlineExceeded');
+
+/**
+ * Ends a login, with which clientv3 begins each stream. Once its attempts are used up, clientv3
+ * starts over after this error, but closes its watches after any of etcd's own (`isHaltErr`).
+ */
+const LOGIN_ENDING: Ending = { status: GrpcStatus.unavailable, message: OUT_OF_SERVICE };
+
+/** Ends a stream of renewals, with the error that etcd sends after its request timeout. */
+const RENEWAL_ENDING: Ending = new EtcdError('noLeader');
+
+/** Ends a stream that clientv3 should open again without telling its program. */
+const STREAM_ENDING: Ending = {
+  status: GrpcStatus.unavailable,
+  message: 'etcdserver: this member has no contact with a leader',
+};
 
 export interface RedirectDeps {
   readonly absence: () => LeaderAbsence | undefined;
@@ -38,15 +56,15 @@ export interface RedirectDeps {
 }
 
 interface Waiting {
-  readonly call: GrpcCall;
   /** Nothing of the call has left this member for as long as this absence lasts. */
   readonly absence: LeaderAbsence;
   readonly dueMs: number;
+  readonly ending: Ending;
 }
 
 export class Redirects {
   readonly #deps: RedirectDeps;
-  #waiting: Waiting[] = [];
+  readonly #waiting: Map<GrpcCall, Waiting> = new Map();
   readonly #watches: Map<GrpcCall, WatchStream> = new Map();
 
   constructor(deps: RedirectDeps) {
@@ -63,11 +81,13 @@ export class Redirects {
     );
   }
 
-  /** clientv3 repeats an unanswered renewal twice a second, so one comes in every absence. */
-  addRenewal(call: GrpcCall): void {
-    const absence = this.#deps.absence();
-    if (absence === undefined || !isClientV3(call)) return;
-    this.#waiting.push({ call, absence, dueMs: call.startedMs + REDIRECT_STREAM_MS });
+  /**
+   * Notes a renewal that arrives while an earlier one of its stream is unanswered. `KeepAlive`
+   * repeats a renewal twice a second, and opens another stream after the error. `KeepAliveOnce`
+   * sends one and would return the error, so it waits as on etcd.
+   */
+  addRepeatedRenewal(call: GrpcCall): void {
+    this.#addStream(call, RENEWAL_ENDING);
   }
 
   /**
@@ -85,14 +105,14 @@ export class Redirects {
   /** To be called at every heartbeat. */
   tick(): void {
     const absence = this.#deps.absence();
-    this.#waiting = this.#waiting.filter((each) => each.absence === absence && !each.call.finished);
+    for (const [call, waiting] of this.#waiting) {
+      if (waiting.absence !== absence || call.finished) this.#waiting.delete(call);
+    }
     if (absence?.isCutOff !== true) return;
     const nowMs = this.#deps.clock.monotonicMs();
-    const { status, message } = new EtcdError('deadlineExceeded');
-    const due = this.#waiting.filter(({ dueMs }) => dueMs <= nowMs);
-    for (const { call } of due.slice(0, REDIRECTS_PER_TICK)) {
-      if (call.kind === 'unary') call.stop(status, message);
-      else call.stop(GrpcStatus.unavailable, CUT_OFF);
+    const due = [...this.#waiting].filter(([, { dueMs }]) => dueMs <= nowMs);
+    for (const [call, { ending }] of due.slice(0, REDIRECTS_PER_TICK)) {
+      call.stop(ending.status, ending.message);
     }
     this.#moveWatches(nowMs);
   }
@@ -105,7 +125,7 @@ export class Redirects {
       if (nowMs - call.startedMs < REDIRECT_STREAM_MS + watcherCount * REDIRECT_WATCHER_MS)
         continue;
       if (!stream.prepareResumption()) continue;
-      call.stop(GrpcStatus.unavailable, CUT_OFF);
+      call.stop(STREAM_ENDING.status, STREAM_ENDING.message);
       count += 1 + watcherCount;
       if (count >= REDIRECTS_PER_TICK) return;
     }
@@ -117,8 +137,8 @@ export class Redirects {
       return {
         kind: 'bidi',
         open: (call) => {
-          // Its renewals are not read while it waits.
-          if (this.#deps.awaitsToken(call)) this.addRenewal(call);
+          // No renewal is read during that wait, and the client has just reached another member.
+          if (this.#deps.awaitsToken(call)) this.#addStream(call, STREAM_ENDING);
           return method.open(call);
         },
       };
@@ -128,7 +148,7 @@ export class Redirects {
       handle: (call) => {
         const absence = this.#deps.absence();
         if (absence !== undefined && isClientV3(call) && this.#waits(call))
-          this.#add(call, absence);
+          this.#addCall(call, absence);
         method.handle(call);
       },
     };
@@ -138,16 +158,20 @@ export class Redirects {
     return this.#deps.awaitsToken(call) || !isSerializable(call);
   }
 
-  /** Without a deadline, a call is repeated when it times out here. A watch begins with a login. */
-  #add(call: GrpcCall, absence: LeaderAbsence): void {
+  /** A call without a deadline is repeated when it times out here, unless it is a login. */
+  #addCall(call: GrpcCall, absence: LeaderAbsence): void {
     const { startedMs, deadlineMs, path } = call;
     const shareMs = (deadlineMs - startedMs) * REDIRECT_DEADLINE_SHARE;
-    const isLogin = shareMs === Number.POSITIVE_INFINITY && path.endsWith('/Authenticate');
-    this.#waiting.push({
-      call,
-      absence,
-      dueMs: startedMs + (isLogin ? REDIRECT_LOGIN_MS : shareMs),
-    });
+    const isLogin = path.endsWith('/Authenticate');
+    const waitMs = isLogin && shareMs === Number.POSITIVE_INFINITY ? REDIRECT_LOGIN_MS : shareMs;
+    const ending = isLogin ? LOGIN_ENDING : CALL_ENDING;
+    this.#waiting.set(call, { absence, dueMs: startedMs + waitMs, ending });
+  }
+
+  #addStream(call: GrpcCall, ending: Ending): void {
+    const absence = this.#deps.absence();
+    if (absence === undefined || !isClientV3(call)) return;
+    this.#waiting.set(call, { absence, dueMs: call.startedMs + REDIRECT_STREAM_MS, ending });
   }
 }
 

@@ -24,6 +24,7 @@ export function createLeaseAccess(
       isCaughtUp: () => node.appliedIndex >= raft.committed,
       proofMs: config.electionTimeoutMs / 2,
     },
+    hasLeader: () => node.leader !== 0n,
     ids: node.ids,
     clock: host.expiryClock,
     leaseClock: node.stalls.leaseClock,

@@ -150,6 +150,7 @@ export class SimServer {
       lessor,
       readIndex: (listener) => node.readIndex(listener),
       leadership: { term: () => node.term, isCaughtUp: () => true, proofMs: 500 },
+      hasLeader: () => node.leader !== 0n,
       ids: node.ids,
       clock: time,
       leaseClock: node.stalls.leaseClock,

@@ -31,6 +31,7 @@ let readDelayMs: number;
 /** What this member knows of its leadership. */
 let term: number;
 let isCaughtUp: boolean;
+let hasLeader: boolean;
 
 function setUp(checkpoints: boolean): void {
   time = new SteppedTime();
@@ -51,7 +52,9 @@ function setUp(checkpoints: boolean): void {
   readDelayMs = 0;
   term = 7;
   isCaughtUp = true;
+  hasLeader = true;
   access = new LeaseAccess({
+    hasLeader: () => hasLeader,
     lessor,
     readIndex: (listener) => {
       readsAsked++;
@@ -348,12 +351,16 @@ describe('through the leader', () => {
     expect(leaderAsked).toBe(2);
   });
 
-  it('gives up after the request time', () => {
+  it.each([
+    [true, 'timeout'],
+    [false, 'noLeader'],
+  ])('gives up after the request time; with a leader: %s', (isKnown, code) => {
+    hasLeader = isKnown;
     const results = asked(1n);
     time.advance(6900);
     expect(results).toEqual([]);
     time.advance(200);
-    expect(results).toEqual(['timeout']);
+    expect(results).toEqual([code]);
     expect(time.timerCount).toBe(0);
   });
 });

@@ -36,6 +36,7 @@ beforeEach(() => {
   const { lessor, time, node } = world;
   const notLeader = new EtcdError('notLeader');
   access = new LeaseAccess({
+    hasLeader: () => true,
     lessor,
     readIndex: (listener) => listener.onReadable(undefined),
     leadership: { term: () => 1, isCaughtUp: () => true, proofMs: 500 },

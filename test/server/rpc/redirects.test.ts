@@ -174,7 +174,30 @@ it('ends the keep-alive streams of clientv3 that were open before the cut', () =
   };
   expect(renewFor(5)).toEqual([undefined, undefined]);
   expect(renewFor(1)).toEqual([GrpcStatus.unavailable, undefined]);
+  expect(calls[0].ended?.message).toBe('etcdserver: no leader');
+
+  const once = openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: GO });
+  once.receive(encodeLeaseKeepAliveRequest({ id: 7n }));
+  world.time.advance(5000);
+  expect(once.ended).toBeUndefined();
 });
+
+it.each([5000, Infinity])(
+  'ends a login with a timeout of %d ms so that its stream lives on',
+  (ms) => {
+    world.time.advance(3000);
+    const path = '/etcdserverpb.Auth/Authenticate';
+    const startedMs = world.time.monotonicMs();
+    const call = new FakeUnary(path, new Uint8Array(), { metadata: GO });
+    Object.assign(call, { startedMs, deadlineMs: startedMs + ms });
+    redirects.wrap({ [path]: { kind: 'unary', handle: () => undefined } })[path].handle(call);
+    world.time.advance(1100);
+    expect(call.ended).toMatchObject({
+      status: GrpcStatus.unavailable,
+      message: 'there is no connection available',
+    });
+  },
+);
 
 it('ends a keep-alive stream that waits for the token of another member', () => {
   world.time.advance(3000);
