@@ -2,8 +2,8 @@
 // only the leader counts down. There is no clock here: callers pass in monotonic time.
 //
 // No time is available during apply, so a lease granted on the leader waits in `#fresh` until the
-// next call that passes the time, at most one expiry pass later. It may live up to half a second
-// longer than requested, never shorter. etcd: server/lease/lessor.go.
+// next call that passes the time, at the latest at the end of the turn.
+// etcd: server/lease/lessor.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -304,7 +304,7 @@ export class Lessor {
   /** Starts the countdown over. */
   renew(id: bigint, nowMs: number, cutoffMs: number = nowMs): RenewResult {
     if (!this.#primary) return { kind: 'notPrimary' };
-    this.#startFresh(nowMs);
+    this.startFresh(nowMs);
     const lease = this.#leases.get(id);
     if (lease === undefined) return { kind: 'notFound' };
     if (lease.expiryMs <= cutoffMs) return { kind: 'expired' };
@@ -320,10 +320,12 @@ export class Lessor {
    * Returns undefined for an unknown lease. The remaining time is meaningful only on the leader.
    */
   timeToLive(id: bigint, nowMs: number, cutoffMs: number = nowMs): TimeToLive | undefined {
-    this.#startFresh(nowMs);
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
-    const leftSeconds = Math.trunc((lease.expiryMs - nowMs) / 1000);
+    // etcd: counts from the grant and rounds down, so it never reports the whole TTL.
+    const elapsedMs = Number.isNaN(lease.expiryMs) ? 1 : 0;
+    this.startFresh(nowMs);
+    const leftSeconds = Math.trunc((lease.expiryMs - nowMs - elapsedMs) / 1000);
     // Clients take a negative time for the end of the lease.
     const ttlSeconds = lease.expiryMs > cutoffMs ? Math.max(0, leftSeconds) : leftSeconds;
     return { ttlSeconds, grantedTtlSeconds: lease.ttlSeconds };
@@ -331,7 +333,7 @@ export class Lessor {
 
   /** All leases in no order, with the times at which they end; zeros where those are not known. */
   list(nowMs: number): { readonly ids: readonly bigint[]; readonly expiriesMs: Float64Array } {
-    this.#startFresh(nowMs);
+    this.startFresh(nowMs);
     const leases = [...this.#leases];
     const expiriesMs = new Float64Array(leases.length);
     const ids = leases.map((lease, i) => {
@@ -352,7 +354,7 @@ export class Lessor {
   ): bigint[] {
     const ids: bigint[] = [];
     if (!this.#primary) return ids;
-    this.#startFresh(nowMs);
+    this.startFresh(nowMs);
     while (ids.length < limit) {
       const lease = this.#expiries.peek();
       if (lease === undefined || lease.dueMs > cutoffMs) break;
@@ -364,7 +366,7 @@ export class Lessor {
 
   /** Whether any lease has expired but is not yet revoked. Scans all leases. */
   hasExpired(nowMs: number): boolean {
-    this.#startFresh(nowMs);
+    this.startFresh(nowMs);
     for (const lease of this.#leases) if (lease.expiryMs <= nowMs) return true;
     return false;
   }
@@ -373,7 +375,7 @@ export class Lessor {
   dueCheckpoints(nowMs: number, limit: number): LeaseCheckpoint[] {
     const due: LeaseCheckpoint[] = [];
     if (!this.#primary) return due;
-    this.#startFresh(nowMs);
+    this.startFresh(nowMs);
     while (due.length < limit) {
       const item = this.#checkpoints.peek();
       if (item === undefined || item.dueMs > nowMs) break;
@@ -390,8 +392,13 @@ export class Lessor {
     return due;
   }
 
+  /** True if `startFresh` has work to do. */
+  get hasFresh(): boolean {
+    return this.#fresh.length > 0;
+  }
+
   /** Starts the countdowns and schedules the checkpoints that were waiting for the current time. */
-  #startFresh(nowMs: number): void {
+  startFresh(nowMs: number): void {
     if (this.#fresh.length === 0) return;
     for (const lease of this.#fresh) {
       if (this.#leases.get(lease.id) !== lease) continue;

@@ -65,6 +65,11 @@ export class LeaseKeeper {
     this.#cancel = undefined;
   }
 
+  /** Starts the countdowns of the leases that were granted in this turn. */
+  afterTurn(): void {
+    if (this.#lessor.hasFresh) this.#lessor.startFresh(this.#clock.monotonicMs());
+  }
+
   expire(): void {
     const clock = this.#clock;
     const expired = this.#lessor.expired(

@@ -468,6 +468,7 @@ export class Node implements Proposer {
     if (acknowledgement !== undefined) send([acknowledgement]);
     if (metrics.requests.hasAnswers) metrics.requests.endTurn(clock.monotonicMs());
     flush();
+    this.#leases.afterTurn();
     this.#commits.afterTurn();
   }
 

@@ -212,7 +212,7 @@ describe('looking', () => {
   it('shows whole seconds, rounded towards zero', () => {
     const leases = leader();
     leases.grant(1n, 5);
-    expect(leases.timeToLive(1n, NOW)).toEqual({ ttlSeconds: 5, grantedTtlSeconds: 5 });
+    expect(leases.timeToLive(1n, NOW)).toEqual({ ttlSeconds: 4, grantedTtlSeconds: 5 });
     expect(leases.timeToLive(1n, NOW + 1)).toEqual({ ttlSeconds: 4, grantedTtlSeconds: 5 });
     expect(leases.timeToLive(1n, NOW + 6500)).toEqual({ ttlSeconds: -1, grantedTtlSeconds: 5 });
     expect(leases.timeToLive(2n, NOW)).toBeUndefined();

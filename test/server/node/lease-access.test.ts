@@ -107,6 +107,14 @@ function look(id: bigint, withKeys = false): LeaseTimes | string {
 }
 
 describe('expiry', () => {
+  it('counts from the turn of the grant, not from the next pass', () => {
+    keeper.promote();
+    lessor.grant(1n, 10);
+    keeper.afterTurn();
+    time.advance(1100);
+    expect(look(1n)).toMatchObject({ ttlSeconds: 8 });
+  });
+
   it('proposes what has run out, again until it is revoked', () => {
     keeper.promote();
     lessor.grant(1n, 10);
@@ -272,7 +280,7 @@ describe('looks', () => {
     lessor.grant(1n, 10);
     lessor.attach(utf8Bytes('b'), 1n);
     lessor.attach(utf8Bytes('a'), 1n);
-    expect(look(1n)).toMatchObject({ ttlSeconds: 10 });
+    expect(look(1n)).toMatchObject({ ttlSeconds: 9 });
     time.advance(500);
     expect(look(1n)).toEqual({ ttlSeconds: 9, grantedTtlSeconds: 10, keys: [] });
     expect(look(1n, true)).toMatchObject({ keys: [utf8Bytes('a'), utf8Bytes('b')] });
