@@ -17,26 +17,38 @@ export interface WaitingCall {
   readonly owner?: Owner;
   /** Memory that the call holds while waiting. */
   readonly heldBytes: number;
+  /**
+   * Set for a stream, which waits for as long as the member has no leader. Its token may be valid,
+   * and clientv3 never resumes a watch that was refused.
+   */
+  readonly stream?: { readonly finished: boolean };
   readonly proceed: () => void;
 }
 
 interface TimedCall extends WaitingCall {
-  readonly endMs: number;
+  endMs: number;
 }
 
 export class WaitingCalls {
   readonly #appliedIndex: () => number;
   readonly #scheduler: Scheduler;
   readonly #nowMs: () => number;
+  readonly #isLeaderless: () => boolean;
   #calls: TimedCall[] = [];
   readonly #slots: FairShare = new FairShare(WAITING_CALLS_MAX);
   readonly #bytes: FairShare = new FairShare(WAITING_BYTES_MAX);
   #cancel: Cancel | undefined = undefined;
 
-  constructor(appliedIndex: () => number, scheduler: Scheduler, nowMs: () => number) {
+  constructor(
+    appliedIndex: () => number,
+    scheduler: Scheduler,
+    nowMs: () => number,
+    isLeaderless: () => boolean,
+  ) {
     this.#appliedIndex = appliedIndex;
     this.#scheduler = scheduler;
     this.#nowMs = nowMs;
+    this.#isLeaderless = isLeaderless;
   }
 
   /** Returns false if there is no need to wait or the queue is full. */
@@ -53,6 +65,11 @@ export class WaitingCalls {
   #check(): void {
     const applied = this.#appliedIndex();
     const nowMs = this.#nowMs();
+    if (this.#isLeaderless()) {
+      for (const call of this.#calls) {
+        if (call.stream?.finished === false) call.endMs = nowMs + WAITING_MS_MAX;
+      }
+    }
     const isDue = ({ index, endMs }: TimedCall): boolean => index <= applied || endMs <= nowMs;
     const due = this.#calls.filter(isDue);
     if (due.length === 0) return;

@@ -17,6 +17,7 @@ export interface TokenWait {
     readonly index: number;
     readonly owner: string;
     readonly heldBytes: number;
+    readonly stream?: GrpcCall;
     readonly proceed: () => void;
   }): boolean;
 }
@@ -48,7 +49,9 @@ function awaitToken(method: GrpcMethod, wait: TokenWait): GrpcMethod {
           const index = wait.awaitedIndexOf(call);
           const proceed = (): void => call.resume();
           const owner = addressOwner(call.peer.remoteAddress);
-          if (index > 0 && wait.add({ index, owner, heldBytes: 0, proceed })) call.pause();
+          if (index > 0 && wait.add({ index, owner, heldBytes: 0, stream: call, proceed })) {
+            call.pause();
+          }
           return listener;
         },
       };

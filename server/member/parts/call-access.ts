@@ -48,6 +48,7 @@ export function createCallAccess(
     () => node.appliedIndex,
     host.scheduler,
     () => SYSTEM_CLOCK.monotonicMs(),
+    () => node.contact.absence() !== undefined,
   );
   return {
     rules,

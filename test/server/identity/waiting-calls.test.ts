@@ -16,6 +16,7 @@ interface World {
   readonly told: number[];
   readonly add: (index: number, heldBytes?: number) => boolean;
   applied: number;
+  isLeaderless?: boolean;
 }
 
 function open(): World {
@@ -25,6 +26,7 @@ function open(): World {
     () => world.applied,
     time,
     () => time.monotonicMs(),
+    () => world.isLeaderless === true,
   );
   const add = (index: number, heldBytes = 10): boolean =>
     waiting.add({ index, heldBytes, proceed: () => told.push(index) });
@@ -64,4 +66,19 @@ it('are few enough to be kept', () => {
   world.time.advance(100);
   for (let i = 0; i < WAITING_CALLS_MAX; i++) expect(world.add(7, 0)).toBe(true);
   expect(world.add(7, 0)).toBe(false);
+});
+
+it('that are open streams outlast a loss of the leader', () => {
+  const world = open();
+  const { waiting, time, told } = world;
+  world.isLeaderless = true;
+  world.add(6);
+  waiting.add({ index: 7, heldBytes: 0, stream: { finished: true }, proceed: () => told.push(7) });
+  waiting.add({ index: 8, heldBytes: 0, stream: { finished: false }, proceed: () => told.push(8) });
+  time.advance(20_000);
+  world.isLeaderless = false;
+  time.advance(4900);
+  expect(told).toEqual([6, 7]);
+  time.advance(200);
+  expect(told).toEqual([6, 7, 8]);
 });

@@ -70,6 +70,7 @@ const SLOTS = {
         () => 0,
         manualScheduler(),
         () => 0,
+        () => false,
       ),
     ) =>
     (owner) =>
