@@ -75,6 +75,8 @@ async function install(
   await FAILPOINTS.raftBeforeApplySnap.passed();
   await FAILPOINTS.applyBeforeOpenSnapshot.passed();
   const builder = await storage.databases.install(index);
+  // etcd: tests/e2e waits for this line while the member is held at the next failpoint.
+  logger.info('applySnapshot: opened snapshot backend');
   await FAILPOINTS.applyAfterOpenSnapshot.passed();
   const position = readPosition(storage.backend);
   assert(
