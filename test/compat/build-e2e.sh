@@ -13,11 +13,9 @@ exec 9>"$cache/e2e.lock"
 flock 9
 version=$(sed -n "s/^export const SERVER_VERSION = '\(.*\)';$/\1/p" "$here/../../lib/base/version.ts")
 # What is built otherwise is another folder.
-work=$cache/e2e-$(cat "$here/build-e2e.sh" "$here/damage/our_store.go" | cksum | cut -d' ' -f1)-$version
-etcd=$work/gopath/src/go.etcd.io/etcd
-tests=$etcd/tests
-export GOROOT="$cache/root/usr/lib/go-1.24" GO111MODULE=off GOFLAGS=-buildvcs=false CGO_ENABLED=0
-export GOPATH="$work/gopath:$cache/root/usr/share/gocode" GOCACHE="$cache/gocache"
+work=$cache/e2e-$(cat "$here/build-e2e.sh" "$here/go-tree.sh" "$here/damage/our_store.go" | cksum | cut -d' ' -f1)-$version
+# shellcheck source=go-tree.sh
+. "$here/go-tree.sh"
 
 build() { # name, flags
   program=$1
@@ -26,17 +24,7 @@ build() { # name, flags
 }
 
 if [ ! -f "$work/complete" ]; then
-  rm -rf "$work"
-  mkdir -p "$etcd"
-  debian=$cache/root/usr/share/gocode/src
-  # Everything but go.etcd.io/etcd is taken from Debian's tree as it is, through a second GOPATH entry.
-  for module in api etcdctl etcdutl pkg raft server client tests; do
-    cp -R "$debian/go.etcd.io/etcd/$module" "$etcd/$module"
-  done
-  for module in api etcdctl etcdutl pkg raft server client/pkg tests; do
-    ln -s . "$etcd/$module/v3"
-  done
-  grep -rl 'Debian-disabled' "$tests" | xargs sed -i '/Debian-disabled/d'
+  copy_etcd_source
   # Tests that damage the database of a member find one with ours, too.
   cp "$here/damage/our_store.go" "$etcd/server/storage/mvcc/testutil/"
   sed -i '/^func CorruptBBolt/a if err := asBBolt(fpath); err != nil {\nreturn err\n}' \

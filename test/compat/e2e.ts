@@ -10,36 +10,15 @@
 // that list, "all" for all three). E2E_LANES is how many run at a time. E2E_LOGS names a folder to
 // keep all logs in.
 
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { printLine } from '../../lib/process/output.ts';
-import { logKeeper } from '../support/attempt.ts';
-import { foreignFailure } from '../support/foreign-failure.ts';
-import { compatFile } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';
-import { mustRun } from '../support/run.ts';
 import { Tally } from '../support/tally.ts';
 import { makeBinDir } from './bin-dir.ts';
-import { findOwnNetwork, type Places, runOnce } from './e2e-test.ts';
+import { type GoTest, type Places, patternOf, readList, runTests, withGoTests } from './go-test.ts';
 
-const BUILD_TIMEOUT_MS = 1_800_000;
-/**
- * On two processors 157 tests take 212 s, and pass in 247 s too when two other programs never stop
- * computing.
- */
-const LANES = 3;
 /** The whole list takes eight minutes of a run that has 60 for everything. */
 const PARTS = 4;
-const LOG_LINES_SHOWN = 25;
-const LOG_COLUMNS_SHOWN = 300;
 const ALONE = readList('e2e-alone.txt');
-
-/** The words before the first blank of each line; "#" starts a comment. */
-function readList(file: string): readonly string[] {
-  const lines = readFileSync(compatFile(file), 'utf8').split('\n');
-  return lines.map((line) => line.replace(/#.*/, '').trim().split(/\s+/)[0] ?? '').filter(Boolean);
-}
 
 async function chosenLines(args: readonly string[]): Promise<readonly string[]> {
   const passing = readList('e2e-pass.txt');
@@ -60,70 +39,28 @@ function runsAlone(line: string): boolean {
   return ALONE.some((test) => line === test || line.startsWith(`${test}/`));
 }
 
-/** How many tests run at a time. Throws when E2E_LANES is no number of them. */
-function laneCount(ownNetwork: readonly string[]): number {
-  if (ownNetwork.length === 0) {
-    printLine('one test at a time: unshare --net and ip (iproute2) give no network here');
-    return 1;
-  }
-  const asked = Number(process.env['E2E_LANES'] ?? LANES);
-  if (!Number.isInteger(asked) || asked < 1) throw new Error('E2E_LANES is no positive integer');
-  return asked;
+function testOf(line: string, work: string, binDir: string): GoTest {
+  const [test = '', ...prefixes] = line.split(':').reverse();
+  const program = join(work, `${['e2e', ...prefixes].join('-')}.test`);
+  return {
+    name: line,
+    runsAlone: runsAlone(line),
+    command: [program, '-bin-dir', binDir, '-test.run', patternOf(test)],
+    env: {
+      // Hashes at the usual cost take a second for every ten commands, and a test has 15 s.
+      ETCD_BCRYPT_COST: '4',
+    },
+  };
 }
 
-async function main(args: readonly string[]): Promise<void> {
-  const ownNetwork = await findOwnNetwork();
-  const lanes = laneCount(ownNetwork);
-  const work = await mustRun(compatFile('build-e2e.sh'), [], { timeoutMs: BUILD_TIMEOUT_MS });
-  const temporary = realpathSync(mkdtempSync(join(tmpdir(), 'etcd-e2e-')));
-  const places: Places = {
-    work: work.trim(),
-    binDir: join(temporary, 'bin'),
-    temporary,
-    ownNetwork,
-  };
-  const logs = process.env['E2E_LOGS'] ?? join(temporary, 'logs');
-  mkdirSync(logs, { recursive: true });
-  makeBinDir(places.binDir, join(places.work, '../root/usr/bin'));
+async function main(places: Places): Promise<void> {
+  const binDir = join(places.temporary, 'bin');
+  makeBinDir(binDir, places.debianBin);
   const tally = new Tally('etcd end-to-end tests');
-  const lines = await chosenLines(args);
-  const waiting = lines.filter((line) => !runsAlone(line));
-  const lane = async (): Promise<void> => {
-    for (let line = waiting.shift(); line !== undefined; line = waiting.shift()) {
-      const test = line;
-      await tally.runBeside(test, () => runTest(test, places, logs));
-    }
-  };
-  await Promise.all(Array.from({ length: lanes }, lane));
-  for (const line of lines.filter(runsAlone)) {
-    await tally.run(line, () => runTest(line, places, logs));
-  }
+  const lines = await chosenLines(process.argv.slice(2));
+  const tests = lines.map((line) => testOf(line, places.work, binDir));
+  await runTests(tests, places, tally);
   await tally.finish();
-  rmSync(temporary, { recursive: true, force: true });
 }
 
-/** Throws with the end of the log when the test does not pass, or shows nothing. */
-async function runTest(line: string, places: Places, logs: string): Promise<string> {
-  const keepLog = logKeeper(line);
-  const logFile = join(logs, `${line.replaceAll(/[/:]/g, '.')}.log`);
-  const startMs = performance.now();
-  const ended = await runOnce(line, places, logFile);
-  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-  const log = readFileSync(logFile, 'utf8');
-  keepLog(log);
-  const skipped = [...log.matchAll(/^ +--- SKIP: /gm)].length;
-  // A test of which every part skipped itself has shown nothing.
-  const isHollow = skipped > 0 && !/^ +--- PASS: /m.test(log);
-  if (ended === 0 && /^--- PASS: /m.test(log) && !isHollow) {
-    return `${seconds} s${skipped === 0 ? '' : `, ${skipped} parts skipped themselves`}`;
-  }
-  const isSkipped = isHollow || /^--- SKIP: /m.test(log);
-  const why = isSkipped ? 'skipped itself' : `ended with ${ended} after ${seconds} s`;
-  const end = log.split('\n').slice(-LOG_LINES_SHOWN);
-  throw foreignFailure(
-    line,
-    [why, ...end.map((text) => text.slice(0, LOG_COLUMNS_SHOWN))].join('\n'),
-  );
-}
-
-await main(process.argv.slice(2));
+await withGoTests('build-e2e.sh', main);
