@@ -1,7 +1,7 @@
 // The table of slow suites. `npm run test:slow`, .ci/run and the table in README.md follow from it.
 
 /** The commit chooses one of this many parts of CI. Each should take at most ten minutes. */
-export const CI_PARTS = 15;
+export const CI_PARTS = 16;
 
 export interface Suite {
   readonly about: string;
@@ -246,6 +246,15 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'compat/e2e.ts',
     page: 'compat/README.md',
     steps: [{ parts: [14], minutes: 30 }],
+  },
+  integration: {
+    about: "etcd's integration tests against our server, with Debian's etcd as the control",
+    run: 'compat/integration.ts',
+    page: 'compat/README.md',
+    steps: [
+      { parts: [16], minutes: 30 },
+      { name: 'integration-control', parts: 'full', minutes: 30, args: '--control' },
+    ],
   },
   kind: {
     about: 'the Dockerfile, the kind scripts, kubeadm and the systemd unit',
