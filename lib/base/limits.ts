@@ -22,7 +22,19 @@ export const POOL_TICK_MS = 100;
  * A client that reads less in 3 s is stalled. That outlasts a few lost packets, and leaves those
  * who wait some of the 5 s that etcdctl gives a request.
  */
-export const RESPONSE_PACE = { bytes: 65_536, ticks: 30 } as const;
+export const RESPONSE_PACE = { bytes: 65_536, ticks: 30, allowsForCrowds: true } as const;
+
+/** A hold is slow once it has been behind its pace for a whole tick. */
+export const SLOW_HOLD_TICKS = 2;
+
+/** Slow clients that make a crowd. Fewer release too little memory to keep a queue moving. */
+export const CROWD_CLIENTS_MIN = 4;
+
+/** TCP shares a saturated link so unevenly that a client can take ten times the median delay. */
+export const CROWD_DELAY_FACTOR = 12;
+
+/** The longest delay that a crowd excuses, and for how long a client counts as slow: a minute. */
+export const CROWD_TICKS_MAX = 600;
 
 /** An upload below about 1 MB/s would keep its claim for seconds. Losing it costs it nothing. */
 export const UPLOAD_PACE = { bytes: 262_144, ticks: 3 } as const;

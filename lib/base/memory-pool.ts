@@ -6,18 +6,22 @@
 //     +--none--> waiting
 
 import { assert } from './assert.ts';
+import { Crowd } from './crowd.ts';
 import { type Owner, ROOT_OWNER } from './fair-share.ts';
 import {
   LAST_STEP_RATIO,
   MEDIUM_RESPONSE_BYTES,
   OVERDRAWN_RATIO,
   RESERVE_RATIO,
+  SLOW_HOLD_TICKS,
   STEP_BYTES,
 } from './limits.ts';
 
 /** A connection. Its holds count together, and so do those of its owner. */
 export interface Client {
   readonly owner: Owner;
+  /** The connection's socket is full, so more memory would not speed it up. */
+  readonly isBlocked?: boolean;
 }
 
 /** Something whose memory is freed by what its client does. */
@@ -32,6 +36,8 @@ export interface Holder {
 export interface Pace {
   readonly bytes: number;
   readonly ticks: number;
+  /** A holder gets more ticks while many others are slow too: see crowd.ts. */
+  readonly allowsForCrowds?: boolean;
 }
 
 export interface PoolOptions {
@@ -95,6 +101,7 @@ export class MemoryPool {
   readonly #ownerBytes: Map<Owner, number> = new Map();
   /** Clients in the order in which they were served last. */
   readonly #waiting: Map<Client, Map<Hold, Wish>> = new Map();
+  readonly #crowd: Crowd<Client> | undefined;
   #heldBytes = 0;
   #tickCount = 0;
   #isAdmissionDue = false;
@@ -104,6 +111,9 @@ export class MemoryPool {
   constructor(options: PoolOptions) {
     this.limitBytes = options.limitBytes;
     this.#options = options;
+    const pace = options.yields;
+    const hasCrowd = typeof pace !== 'string' && pace.allowsForCrowds === true;
+    this.#crowd = hasCrowd ? new Crowd(pace.ticks) : undefined;
   }
 
   get heldBytes(): number {
@@ -154,7 +164,7 @@ export class MemoryPool {
     this.#heldBytes += moreBytes;
     hold.sizeBytes = sizeBytes;
     hold.isLapsed = isLapsed;
-    if (sizeBytes === 0) this.#holds.delete(hold);
+    if (sizeBytes === 0 && this.#holds.delete(hold)) this.#noteProgress(hold);
     assert(sizeBytes >= 0 && this.#heldBytes >= 0, 'more memory was released than held');
     assert(this.#holds.size > 0 || this.#heldBytes === 0, 'memory is counted that nobody holds');
     if (moreBytes <= 0) this.#planAdmission();
@@ -166,13 +176,32 @@ export class MemoryPool {
     this.#tickCount++;
     const pace = this.#options.yields;
     if (typeof pace === 'string') return;
-    const stalled: Hold[] = [];
-    for (const hold of this.#holds) if (isStalled(hold, pace)) stalled.push(hold);
+    for (const hold of this.#holds) this.#countTick(hold, pace);
+    this.#crowd?.tick();
     if (!this.isWanted && !this.#isOverfull) return;
+    // The clients of a crowd may use the reserve again once the crowd has dissolved.
+    this.#planAdmission();
+    const stallTicks = this.#crowd?.stallTicks ?? pace.ticks;
+    const stalled = [...this.#holds].filter(
+      (hold) => !hold.isLapsed && hold.idleTicks >= stallTicks,
+    );
     for (const hold of stalled.sort((a, b) => b.idleTicks - a.idleTicks)) {
       if (this.#isAdmissionDue) this.#admit();
       if (hold.sizeBytes > 0 && this.#isInTheWay(hold)) this.#evict(hold);
     }
+  }
+
+  #countTick(hold: Hold, pace: Pace): void {
+    if (hold.holder === undefined || hold.isLapsed) return;
+    hold.movedBytes += hold.holder.takeMovedBytes();
+    if (hold.movedBytes < pace.bytes) hold.idleTicks++;
+    else this.#noteProgress(hold);
+  }
+
+  #noteProgress(hold: Hold): void {
+    if (hold.idleTicks >= SLOW_HOLD_TICKS) this.#crowd?.add(hold.client, hold.idleTicks);
+    hold.idleTicks = 0;
+    hold.movedBytes = 0;
   }
 
   get #isOverfull(): boolean {
@@ -204,14 +233,15 @@ export class MemoryPool {
   #hasReserve({ client, sizeBytes: ownBytes }: Hold, { sizeBytes, leastBytes }: Wish): boolean {
     if (typeof this.#options.yields === 'string' || leastBytes > STEP_BYTES) return false;
     const hasKeptUp = this.bytesOf(client) - ownBytes <= MEDIUM_RESPONSE_BYTES;
-    const ratio = sizeBytes < STEP_BYTES ? LAST_STEP_RATIO : RESERVE_RATIO;
+    const isLastStep = sizeBytes < STEP_BYTES;
+    // More memory would not speed up a crowd, and faster clients would have to queue behind it.
+    if (!isLastStep && this.#crowd?.includes(client)) return false;
+    const ratio = isLastStep ? LAST_STEP_RATIO : RESERVE_RATIO;
     return hasKeptUp && this.hasRoom(client, ratio * this.limitBytes);
   }
 
   #begin(hold: Hold): void {
     hold.owner = hold.client.owner;
-    hold.idleTicks = 0;
-    hold.movedBytes = 0;
     this.#holds.add(hold);
   }
 
@@ -247,8 +277,10 @@ export class MemoryPool {
   }
 
   #isInTheWay({ client, owner }: Hold): boolean {
-    if (this.#isOverfull || this.#waiting.has(client)) return true;
+    if (this.#isOverfull) return true;
     for (const waiter of this.#waiting.keys()) {
+      if (waiter.isBlocked === true) continue;
+      if (waiter === client) return true;
       // One that has used up its connection's share gains nothing from others.
       if (2 * this.bytesOf(waiter) >= this.limitBytes) continue;
       if (this.#heldBytes >= this.limitBytes || waiter.owner === owner) return true;
@@ -269,18 +301,10 @@ export class MemoryPool {
 
   #evict(hold: Hold): void {
     hold.holder?.onYield();
+    // The release of an evicted client's memory is not progress.
+    this.#crowd?.remove(hold.client);
     assert(hold.sizeBytes === 0 || hold.isLapsed, 'a holder has yielded and kept its memory');
   }
-}
-
-/** Counts one tick. */
-function isStalled(hold: Hold, pace: Pace): boolean {
-  if (hold.holder === undefined || hold.isLapsed) return false;
-  hold.movedBytes += hold.holder.takeMovedBytes();
-  if (hold.movedBytes < pace.bytes) return ++hold.idleTicks >= pace.ticks;
-  hold.movedBytes = 0;
-  hold.idleTicks = 0;
-  return false;
 }
 
 function add<Key>(counts: Map<Key, number>, key: Key, amount: number): void {

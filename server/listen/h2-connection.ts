@@ -43,8 +43,14 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   /** The last classified head. Repeated heads are the same object. */
   #lastHead: RequestHead | undefined = undefined;
   #lastIsGrpc = false;
-  /** The socket's buffer is above its mark: nothing is taken from the engine until it drains. */
-  #blocked = false;
+  /**
+   * This connection in the memory pools. While `isBlocked`, the socket's buffer is above its mark,
+   * and nothing is taken from the engine until it drains.
+   */
+  readonly #client: { owner: undefined; isBlocked: boolean } = {
+    owner: undefined,
+    isBlocked: false,
+  };
   #heldBack = false;
   #flushing = false;
   #closing = false;
@@ -58,7 +64,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#context = context;
     this.#socket = socket;
     this.#identity = identity;
-    const responses = { pool: grpc.memory.responses, client: { owner: undefined } };
+    const responses = { pool: grpc.memory.responses, client: this.#client };
     this.#unsent = new Hold(responses.pool, responses.client, this);
     this.#engine = new ServerConnection(this, {
       ...grpc.connectionOptions,
@@ -68,7 +74,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#session = grpc.openSession(identity, this.#engine, responses.client);
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => {
-      this.#blocked = false;
+      this.#client.isBlocked = false;
       this.#unsent.resize(0);
       context.pump.resume(this);
     });
@@ -139,18 +145,18 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   }
 
   flush(): void {
-    if (this.#blocked || this.#socket.destroyed || !this.#socket.writable) return;
+    if (this.#client.isBlocked || this.#socket.destroyed || !this.#socket.writable) return;
     this.#flushing = true;
     const engine = this.#engine;
     this.#reuseOutput();
     let first = engine.takeOutput();
     if (first !== undefined && first.length >= LONE_WRITE_BYTES_MIN) {
-      this.#blocked = !this.#socket.write(first);
-      first = this.#blocked ? undefined : engine.takeOutput();
+      this.#client.isBlocked = !this.#socket.write(first);
+      first = this.#client.isBlocked ? undefined : engine.takeOutput();
     }
     if (first !== undefined) {
       const second = engine.takeOutput();
-      if (second === undefined) this.#blocked = !this.#socket.write(first);
+      if (second === undefined) this.#client.isBlocked = !this.#socket.write(first);
       else this.#writeAll(first, second);
     }
     this.#flushing = false;
@@ -160,7 +166,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
       this.#heldBack = false;
       this.#socket.resume();
     }
-    if (this.#closing && !this.#blocked) this.#socket.end();
+    if (this.#closing && !this.#client.isBlocked) this.#socket.end();
   }
 
   onClose(errorCode: number, reason: string): void {
@@ -188,7 +194,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   }
 
   #countUnsent(): void {
-    if (!this.#blocked || this.#socket.destroyed) return;
+    if (!this.#client.isBlocked || this.#socket.destroyed) return;
     this.#unsent.resize(this.#socket.writableLength + KERNEL_UNSENT_BYTES);
   }
 
@@ -209,7 +215,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
         this.#socket.writableLength < SOCKET_BUFFER_BYTES ? this.#engine.takeOutput() : undefined;
     }
     this.#socket.uncork();
-    this.#blocked = !wanted;
+    this.#client.isBlocked = !wanted;
   }
 
   // Closing while the peer still sends would make the kernel answer with a reset, which could

@@ -165,3 +165,44 @@ it('refuses to go on with a holder that does not yield', () => {
   open('').ask(1);
   expect(() => tick(PACE.ticks)).toThrow('kept its memory');
 });
+
+it('evicts nobody for a waiter whose own socket is full', () => {
+  const { told, open, tick } = rigOf();
+  const client = { owner: undefined, isBlocked: true };
+  open('other').holding(16);
+  open('waiter', client).ask(1);
+  tick(100);
+  expect(told).toEqual([]);
+  client.isBlocked = false;
+  tick(1);
+  expect(told).toEqual(['other yields', 'waiter']);
+});
+
+/** Each slow client catches up after three idle ticks. */
+function crowdOf(count: number) {
+  const rig = rigOf({ ...PACE, allowsForCrowds: true });
+  const slow = Array.from({ length: count }, () => rig.open('slow', undefined, 25).holding(1 / 64));
+  rig.open('stalled').holding(17);
+  rig.open('waiter').ask(1);
+  return { ...rig, slow };
+}
+
+it.each([
+  [3, 5],
+  [4, 36],
+])('beside %d slow clients, evicts a stalled one after %d ticks', (count, ticks) => {
+  const { told, tick } = crowdOf(count);
+  tick(ticks - 1);
+  expect(told).toEqual([]);
+  tick(1);
+  expect(told).toEqual(['stalled yields', 'waiter']);
+});
+
+it('keeps the reserve from a crowd, and excuses no delay once the crowd has stopped', () => {
+  const { told, tick, slow, open } = crowdOf(4);
+  tick(4);
+  expect([open('step', slow[0].client).ask(0.25), open('').ask(0.25)]).toEqual([false, true]);
+  for (const hold of slow) hold.resize(0);
+  tick(PACE.ticks + 3);
+  expect(told).toEqual(['step', 'stalled yields', 'waiter']);
+});

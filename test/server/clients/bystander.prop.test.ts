@@ -1,8 +1,11 @@
 // Goal: no client holds up another. Method: seeded crowds pause, trickle, flood, vanish or exceed
 // their limits, with and without a quorum, and a bystander's requests are timed on a simulated
-// clock. A failure means a request that waits for somebody else's client, or memory that leaks.
+// clock. Honest readers share a slow link. A failure means a request that waits for somebody else's
+// client, a reader that is taken for stalled, or memory that leaks.
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Crowd as SlowClients } from '../../../lib/base/crowd.ts';
+import { SendQueue } from '../../../server/http2/send-queue.ts';
 import { CROWDS, type Crowd, play } from './scene.ts';
 import { SimServer } from './sim-server.ts';
 
@@ -25,6 +28,24 @@ it('serves a bystander in time, within its memory', () =>
   fc.assert(
     fc.asyncProperty(scenes, (scene) => play(new SimServer(), scene)),
     { numRuns: Number(process.env['SCENES'] ?? 6), endOnFailure: true },
+  ));
+
+const scenesWithReaders = fc.record({
+  seed: fc.nat(),
+  readers: fc.record({
+    count: fc.constantFrom(40, 80, 150),
+    megabitsPerSecond: fc.constantFrom(50, 100),
+    windowBytes: fc.constantFrom(65_535, 1 << 20),
+  }),
+  crowds: fc.array(crowds, { maxLength: 1 }),
+  hasUsers: fc.boolean(),
+  losesQuorum: fc.constant(false),
+});
+
+it('serves every client that keeps reading, over a link that they saturate', () =>
+  fc.assert(
+    fc.asyncProperty(scenesWithReaders, (scene) => play(new SimServer(), scene)),
+    { numRuns: Number(process.env['SCENES'] ?? 2), endOnFailure: true },
   ));
 
 const USUAL = { manner: 'pause', windowBytes: 65_535, vanishes: false } as const;
@@ -61,4 +82,52 @@ it.each([
 ])('notices when %s', async (_, scene, withFault) => {
   await play(new SimServer(), scene);
   await expect(play(withFault(), scene)).rejects.toThrow(/^a .* took over/);
+});
+
+function ignoreCrowds() {
+  return vi.spyOn(SlowClients.prototype, 'add').mockReturnValue();
+}
+
+function ignoreProgress() {
+  return vi.spyOn(SendQueue.prototype, 'takeMovedBytes').mockReturnValue(0);
+}
+
+function ignoreUsers({ grpc: { memory } }: SimServer) {
+  const pool = memory.responses;
+  return vi.spyOn(pool, 'hasRoom').mockImplementation((client, limitBytes = pool.limitBytes) => {
+    return pool.heldBytes < limitBytes && 2 * pool.bytesOf(client) < limitBytes;
+  });
+}
+
+const BUSY_LINK = { count: 150, megabitsPerSecond: 50, windowBytes: 1 << 20 };
+const FEW_READERS = { count: 3, megabitsPerSecond: 2, windowBytes: 65_535 };
+
+it.each([
+  [
+    'a busy link is taken for stalled clients',
+    sceneOf('lists', 0),
+    BUSY_LINK,
+    ignoreCrowds,
+    /^a reader's list ended/,
+  ],
+  [
+    'progress is ignored',
+    sceneOf('lists', 100),
+    FEW_READERS,
+    ignoreProgress,
+    /^a reader's list ended/,
+  ],
+  [
+    'users have no share',
+    sceneOf('lists', 0, true),
+    BUSY_LINK,
+    ignoreUsers,
+    /^a long list took over/,
+  ],
+])('notices when %s', async (_, scene, readers, plant, failure) => {
+  await play(new SimServer(), { ...scene, readers });
+  const server = new SimServer();
+  const fault = plant(server);
+  onTestFinished(() => fault.mockRestore());
+  await expect(play(server, { ...scene, readers })).rejects.toThrow(failure);
 });

@@ -1,4 +1,5 @@
-// One seeded scene: crowds of clients that misbehave, and a bystander that does ordinary things.
+// One seeded scene: crowds of clients that misbehave, honest readers behind a slow link, and a
+// bystander that does ordinary things.
 
 import { Prng } from '../../../lib/base/prng.ts';
 import {
@@ -20,6 +21,7 @@ import {
 import { invariant } from '../../support/failure.ts';
 import { put as store } from '../../support/mvcc-harness.ts';
 import type { SimCall, SimClient } from './sim-client.ts';
+import { SimLink } from './sim-link.ts';
 import { REQUEST_TIMEOUT_MS, type SimServer, STEP_MS } from './sim-server.ts';
 
 const SCENE_MS = 12_000;
@@ -45,7 +47,15 @@ export interface Crowd {
   readonly vanishes: boolean;
 }
 
+/** Clients that list 900 kB each over one link, and read as fast as it delivers. */
+export interface Readers {
+  readonly count: number;
+  readonly megabitsPerSecond: number;
+  readonly windowBytes: number;
+}
+
 export interface Scene {
+  readonly readers?: Readers;
   readonly seed: number;
   readonly crowds: readonly Crowd[];
   readonly hasUsers: boolean;
@@ -87,18 +97,22 @@ interface Errand {
   readonly needsQuorum?: true;
 }
 
-/** Throws if the bystander was held up, or if memory exceeded its limit or stayed held. */
+/**
+ * Throws if the bystander was held up, if an honest reader was not served, or if memory exceeded its
+ * limit or stayed held.
+ */
 export async function play(server: SimServer, scene: Scene): Promise<void> {
   const random = new Prng(scene.seed);
   await prepare(server, scene);
   const actors = scene.crowds.flatMap((crowd) =>
     repeat(crowd.count, () => actorOf(server, crowd, random)),
   );
-  const errands = errandsOf(server, server.connect('quiet', 1 << 20)).map((errand) =>
+  const errands = errandsOf(server, server.connect('quiet', 1 << 20), scene).map((errand) =>
     runnerOf(server, errand),
   );
   const root = server.connect('root', 1 << 20);
-  for (let ms = 0; ms < SCENE_MS; ms += STEP_MS) {
+  const stepReaders = scene.readers && readersOf(server, scene.readers, random);
+  for (let ms = 0; stepReaders?.(ms) || ms < SCENE_MS; ms += STEP_MS) {
     if (ms === 1500) {
       root.call(
         'KV/DeleteRange',
@@ -154,7 +168,34 @@ function actorOf(server: SimServer, crowd: Crowd, random: Prng): (ms: number) =>
   };
 }
 
-function errandsOf(server: SimServer, client: SimClient): Errand[] {
+/** The time that the link needs for all lists. */
+function transferMs({ count, megabitsPerSecond }: Readers): number {
+  return (count * 900_000) / (125 * megabitsPerSecond);
+}
+
+/** The result moves the link's bytes for one step, and returns true while a list is unfinished. */
+function readersOf(server: SimServer, readers: Readers, random: Prng): (ms: number) => boolean {
+  const { count, megabitsPerSecond, windowBytes } = readers;
+  const link = new SimLink(megabitsPerSecond, random);
+  const calls = repeat(count, () => {
+    const client = server.connect('noisy', windowBytes);
+    link.add(client);
+    return client.call('KV/Range', range({ ...under('big'), limit: 225, serializable: true }));
+  });
+  // Stalled clients may keep their memory for a minute beside the readers.
+  const boundMs = 60_000 + 2 * transferMs(readers);
+  return (ms) => {
+    link.carry(STEP_MS);
+    const statuses = new Set(calls.map(({ status }) => status));
+    const isReading = statuses.delete(undefined);
+    statuses.delete('0');
+    invariant(statuses.size === 0, `a reader's list ended with ${[...statuses]}, at ${ms} ms`);
+    invariant(!isReading || ms <= boundMs, `a reader's list took over ${boundMs} ms`);
+    return isReading;
+  };
+}
+
+function errandsOf(server: SimServer, client: SimClient, { readers, hasUsers }: Scene): Errand[] {
   const unary = (method: string, message: Uint8Array) => () => ({
     call: client.call(`KV/${method}`, message),
   });
@@ -192,7 +233,8 @@ function errandsOf(server: SimServer, client: SimClient): Errand[] {
     { name: 'a transaction', boundMs: 100, start: unary('Txn', txn) },
     {
       name: 'a long list',
-      boundMs: 7000,
+      // Without users it has no share of its own, and takes turns with the readers.
+      boundMs: 7000 + (readers === undefined || hasUsers ? 0 : transferMs(readers)),
       start: unary('Range', range({ ...under('big'), ...local })),
     },
   ];

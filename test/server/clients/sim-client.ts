@@ -147,15 +147,20 @@ export class SimClient {
     return call;
   }
 
+  /** Reads at most this many bytes from the socket, and returns how many it got. */
+  receive(bytesMax: number): number {
+    for (let readBytes = 0; ; ) {
+      const part = this.socket.read(bytesMax - readBytes);
+      if (part === undefined) return readBytes;
+      readBytes += part.length;
+      this.#reader.feed(part, 0);
+    }
+  }
+
   /** Moves the bytes of this much time. */
   exchange(spanMs: number): void {
     if (this.socket.destroyed) return;
-    for (let left = this.readBytesPerMs * spanMs; ; ) {
-      const part = this.socket.read(left);
-      if (part === undefined) break;
-      left -= part.length;
-      this.#reader.feed(part, 0);
-    }
+    this.receive(this.readBytesPerMs * spanMs);
     if (this.socket.isPaused || this.sendBytesPerMs === 0) return;
     let left = Math.floor(this.sendBytesPerMs * spanMs);
     for (const call of this.#calls.values()) left -= this.#sendFor(call, left);
