@@ -8,7 +8,7 @@ import { ERRANDS, measure, type Waits } from './measure.ts';
 import { NUISANCES, type Nuisance, TRADE_OFFS } from './table.ts';
 import { cellOf, worseWaits } from './verdict.ts';
 
-const KINDS: readonly Kind[] = ['ours', '0.3.0-ac8daf93', '0.3.0', 'etcd'];
+const KINDS: readonly Kind[] = ['ours', '0.4.0', '0.3.0', 'etcd'];
 const LIMITS = { 256: 256 * 2 ** 20, none: undefined };
 /** The longest of twenty waits is noisy, so a row that looks worse is judged by its medians. */
 const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;

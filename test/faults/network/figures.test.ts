@@ -8,7 +8,9 @@ const line = (kind: string, atMs: number, more = {}): Line => ({
   ...more,
 });
 const GOOD = [1000, 6000].flatMap((atMs) =>
-  ['put', 'get', 'own-get', 'single-get', 'serializable', 'watch0'].map((kind) => line(kind, atMs)),
+  ['put', 'get', 'own-get', 'single-get', 'serializable', 'watch-leader0'].map((kind) =>
+    line(kind, atMs),
+  ),
 );
 const figuresOf = (lines: readonly Line[]) => ({
   ...figuresOfLoad(lines, FAULT),
@@ -28,7 +30,15 @@ it('a failure counts against the goal only from five seconds on', () => {
 
 it('a late event misses the goal, and a missing or repeated one is a violation', () => {
   const put = line('put', 7000);
-  expect(meetsGoal(figuresOf([...GOOD, put, line('watch0', 7000, { endMs: 9500 })]))).toBe(false);
-  expect(() => figuresOf([...GOOD, put])).toThrow('watch0 has missed put/7000');
-  expect(() => figuresOf([...GOOD, line('watch0', 1000)])).toThrow('came twice');
+  expect(meetsGoal(figuresOf([...GOOD, put, line('watch-leader0', 7000, { endMs: 9500 })]))).toBe(
+    false,
+  );
+  expect(() => figuresOf([...GOOD, put])).toThrow('watch-leader0 has missed put/7000');
+  expect(() => figuresOf([...GOOD, line('watch-leader0', 1000)])).toThrow('came twice');
+});
+
+it('a plain watch may be as late as on Go etcd, and no later', () => {
+  const [early, late] = [2, 20].map((plainWatch) => ({ ...figuresOf(GOOD), plainWatch }));
+  expect(worseFigures(late, [early, late])).toEqual([]);
+  expect(worseFigures(late, [late, early])).toEqual(['plainWatch']);
 });

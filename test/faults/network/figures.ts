@@ -20,6 +20,7 @@ export const RULES = {
   own: { title: 'our client (%)', factor: 1.25, margin: 5 },
   single: { title: 'one endpoint (%)', factor: 1.25, margin: 5 },
   watch: { title: 'watch delay (s)', factor: 1.25, margin: 2 },
+  plainWatch: { title: 'plain watch delay (s)', factor: 1.25, margin: 2 },
   elections: { title: 'elections', factor: 1, margin: 1 },
   leases: { title: 'live leases lost', factor: 1, margin: 0 },
   late: { title: 'dead lease late (s)', factor: 1.25, margin: 2 },
@@ -50,12 +51,11 @@ export function figuresOfLoad(lines: readonly Line[], fault: { fromMs: number; t
     const missed = written.filter(({ key }) => !seen.has(key)).map(({ key }) => key);
     invariant(missed.length === 0, `${kind} has missed ${missed}`);
   }
-  watchers.delete('watch-single');
-  const watchDelay = (fromMs: number) => {
+  const watchDelay = (prefix: string, fromMs: number) => {
     const puts = begun(/^put$/, fromMs).filter(({ error }) => error === undefined);
-    const delays = [...watchers.values()].flatMap((seen) =>
-      puts.map(({ key, endMs }) => seen.get(key) - endMs),
-    );
+    const delays = [...watchers]
+      .filter(([kind]) => kind.startsWith(prefix))
+      .flatMap(([, seen]) => puts.map(({ key, endMs }) => seen.get(key) - endMs));
     return Math.max(0, ...delays) / 1000;
   };
   invariant(failed(begun(/^serializable$/)) === 0, 'a serializable read has failed');
@@ -65,9 +65,10 @@ export function figuresOfLoad(lines: readonly Line[], fault: { fromMs: number; t
     reads: failed(begun(/^get$/)),
     own: failed(begun(/^own-/)),
     single: failed(begun(/^single-/)),
-    watch: watchDelay(fault.fromMs),
+    watch: watchDelay('watch-leader', fault.fromMs),
+    plainWatch: watchDelay('watch-plain', fault.fromMs),
     settledFailed: failed(begun(/^(put|get)$/, fault.fromMs + SETTLED_MS)),
-    settledWatch: watchDelay(fault.fromMs + SETTLED_MS),
+    settledWatch: watchDelay('watch-leader', fault.fromMs + SETTLED_MS),
   };
 }
 
@@ -83,7 +84,7 @@ export function watchersOf(lines: readonly Line[]): Map<string, Map<string, numb
   return watchers;
 }
 
-/** Written so that a figure that is missing or NaN counts as worse. */
+/** The last of `others` is Go etcd. A figure that is missing or NaN counts as worse. */
 export function worseFigures(
   ours: Figures,
   others: readonly Figures[],
@@ -92,7 +93,9 @@ export function worseFigures(
   return FIGURES.filter((figure) => {
     if (ours[figure] <= accepted[figure]) return false;
     const { factor, margin } = RULES[figure];
-    return others.some((other) => !(ours[figure] <= other[figure] * factor + margin));
+    // 0.4.0 moves plain watches to another member, which breaks some programs.
+    const rivals = figure === 'plainWatch' ? others.slice(-1) : others;
+    return rivals.some((other) => !(ours[figure] <= other[figure] * factor + margin));
   });
 }
 

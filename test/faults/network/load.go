@@ -1,6 +1,6 @@
-// An ordinary clientv3 program: it writes, reads, watches and keeps leases alive until its input
-// ends, and prints one JSON line for everything that happens. Arguments: the endpoints. The first
-// also gets a client of its own.
+// An ordinary clientv3 program with a password: it writes, reads, watches and keeps leases alive
+// until its input ends, and prints one JSON line for everything that happens. Arguments: the
+// endpoints. The first also gets a client of its own.
 package main
 
 import (
@@ -57,7 +57,9 @@ func must[T any](value T, err error) T {
 }
 
 func connect(endpoints []string) *clientv3.Client {
-	return must(clientv3.New(clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop()}))
+	return must(clientv3.New(clientv3.Config{
+		Endpoints: endpoints, Username: "root", Password: "secret", Logger: zap.NewNop(),
+	}))
 }
 
 // Starts requests at a fixed rate, whether or not the earlier ones have ended.
@@ -97,8 +99,37 @@ func get(client *clientv3.Client, options ...clientv3.OpOption) func(context.Con
 	}
 }
 
+// Tries until the watch exists, since Go etcd may refuse a token that another member has just issued.
+func createWatch(ctx context.Context, client *clientv3.Client, revision int64) (clientv3.WatchChan, int64) {
+	for ; ; time.Sleep(100 * time.Millisecond) {
+		watcher := clientv3.NewWatcher(client)
+		changes := watcher.Watch(ctx, "put/", clientv3.WithPrefix(), clientv3.WithRev(revision), clientv3.WithCreatedNotify())
+		if first := <-changes; first.Created && first.Err() == nil {
+			return changes, first.Header.Revision
+		}
+		watcher.Close()
+	}
+}
+
+// Watches as the manual recommends: it requires a leader, and watches again when there is none.
+func watchWithLeader(client *clientv3.Client, kind string) {
+	ctx := clientv3.WithRequireLeader(context.Background())
+	changes, revision := createWatch(ctx, client, 0)
+	go func() {
+		for ; ; changes, _ = createWatch(ctx, client, revision+1) {
+			for response := range changes {
+				for _, event := range response.Events {
+					revision = event.Kv.ModRevision
+					report(kind, string(event.Kv.Key), time.Now(), nil)
+				}
+			}
+		}
+	}()
+}
+
+// Watches without any option. Such a watch must never end.
 func watch(client *clientv3.Client, kind string) {
-	changes := client.Watch(context.Background(), "put/", clientv3.WithPrefix())
+	changes, _ := createWatch(context.Background(), client, 0)
 	go func() {
 		for response := range changes {
 			for _, event := range response.Events {
@@ -131,7 +162,8 @@ func main() {
 	// Otherwise all streams would go to the member that accepts connections first.
 	time.Sleep(time.Second)
 	for i := 0; i < watchers; i++ {
-		watch(clients[i], fmt.Sprintf("watch%d", i))
+		watch(clients[i], fmt.Sprintf("watch-plain%d", i))
+		watchWithLeader(clients[i], fmt.Sprintf("watch-leader%d", i))
 	}
 	watch(single, "watch-single")
 	for i := 0; i < leases; i++ {

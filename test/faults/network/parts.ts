@@ -98,6 +98,6 @@ async function runTrial({ name }: Row, server: string, load: string): Promise<Fi
 }
 
 function cellOf(all: readonly Figures[], figure: keyof Figures): string {
-  const hasTenths = /pause|watch|late|settled/.test(figure);
+  const hasTenths = /pause|watch|late|settled/i.test(figure);
   return all.map((figures) => Number(figures[figure]).toFixed(hasTenths ? 1 : 0)).join(' / ');
 }

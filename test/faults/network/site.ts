@@ -16,6 +16,9 @@ import { Sidecar } from './sidecar.ts';
 
 const ROUTER = '10.9.0.1';
 
+/** The credentials of all clients, also in load.go. */
+export const ROOT = { user: 'root', password: 'secret' };
+
 export interface Host {
   readonly name: string;
   readonly address: string;
@@ -67,6 +70,7 @@ export class Site {
           `--listen-peer-urls=http://${host.address}:2380`,
           `--initial-advertise-peer-urls=${host.peerUrl}`,
           `--initial-cluster=${cluster.map(({ name, peerUrl }) => `${name}=${peerUrl}`)}`,
+          '--bcrypt-cost=4',
           ...args,
         ],
       });
@@ -108,7 +112,7 @@ export class Site {
     const endpoint = `${address}:2379`;
     this.hosts.push({
       ...{ name, address, endpoint, enter, peerUrl: `http://${name}.test:2380` },
-      client: new EtcdClient({ endpoints: [endpoint] }),
+      client: new EtcdClient({ endpoints: [endpoint], credentials: ROOT }),
       sidecar: hasSidecar ? new Sidecar(gateway, address) : undefined,
     });
   }

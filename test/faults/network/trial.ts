@@ -10,7 +10,7 @@ import { expect, invariant, kindOf } from '../../support/failure.ts';
 import { TIED } from '../../support/tied.ts';
 import { delay, retried, until } from '../../support/until.ts';
 import { type Figures, figuresOfLoad, type Line, watchersOf } from './figures.ts';
-import { type Host, Site } from './site.ts';
+import { type Host, ROOT, Site } from './site.ts';
 import { NETWORK_ROWS } from './table.ts';
 
 const FAULT_MS = 15_000;
@@ -25,7 +25,10 @@ const { fault, role } = NETWORK_ROWS.find(({ name }) => name === rowName);
 const site = await Site.create(folder, 4, fault.needsSidecars === true);
 const voters = site.hosts.slice(0, 3);
 const learner = site.hosts[3];
-const client = new EtcdClient({ endpoints: voters.map(({ endpoint }) => endpoint) });
+const client = new EtcdClient({
+  endpoints: voters.map(({ endpoint }) => endpoint),
+  credentials: ROOT,
+});
 const lines: Line[] = [];
 
 const outcome = await trial().catch((error) => ({ error: `${error.stack}`, kind: kindOf(error) }));
@@ -50,8 +53,11 @@ async function trial(): Promise<Figures> {
   const started = fault.start({ site, target, other, leader, signal: end.signal });
   void site.supervise(learner, bin, site.hosts, ['--initial-cluster-state=existing']);
   const joined = secondsUntil(async () => {
-    const status = await learner.client.maintenance.status({ timeoutMs: 500 });
-    return status.header.revision >= header.revision;
+    // A learner takes no login.
+    const signal = AbortSignal.timeout(500);
+    const metrics = await (await fetch(`http://${learner.endpoint}/metrics`, { signal })).text();
+    const [, revision] = /^etcd_debugging_mvcc_current_revision (\S+)/m.exec(metrics);
+    return Number(revision) >= header.revision;
   });
   const expired = secondsUntil(async () => {
     const { kvs } = await other.client.kv.get('dead', { serializable: true, ...REQUEST });
@@ -94,6 +100,10 @@ async function setUp(): Promise<void> {
     if ((await client.cluster.memberList()).members.length > voters.length) return;
     await client.cluster.memberAdd([learner.peerUrl], { isLearner: true });
   });
+  await client.auth.roleAdd('root');
+  await client.auth.userAdd(ROOT.user, ROOT.password);
+  await client.auth.userGrantRole(ROOT.user, 'root');
+  await client.auth.enable();
 }
 
 /** Waits until every voter takes writes and all agree. */
