@@ -1,6 +1,6 @@
 // Tracks whether this member hears from a leader, and whether the other members can have one.
-// Without a leader no proposal leaves this member, so the requests that arrive meanwhile are certain
-// to have had no effect.
+// Without a leader no proposal leaves this member, so the requests that arrive meanwhile are
+// certain to have had no effect.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';

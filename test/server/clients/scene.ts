@@ -98,8 +98,8 @@ interface Errand {
 }
 
 /**
- * Throws if the bystander was held up, if an honest reader was not served, or if memory exceeded its
- * limit or stayed held.
+ * Throws if the bystander was held up, if an honest reader was not served, or if memory exceeded
+ * its limit or stayed held.
  */
 export async function play(server: SimServer, scene: Scene): Promise<void> {
   const random = new Prng(scene.seed);

@@ -4,7 +4,7 @@ import type { Prng } from '../../../lib/base/prng.ts';
 import type { SimClient } from './sim-client.ts';
 
 const BURST_BYTES = 4096;
-/** TCP shares a saturated link unevenly: one connection gets up to this many times another's rate. */
+/** TCP shares a link unevenly: one connection gets up to this many times another's rate. */
 const WEIGHT_MAX = 4;
 
 export class SimLink {
