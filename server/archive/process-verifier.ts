@@ -11,7 +11,7 @@ import { makeDirectories } from '../../lib/process/durable-files.ts';
 import { collectNow } from '../../lib/process/garbage.ts';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
-import { EXPORT_FREE_BYTES_MIN, EXPORT_LOOK_MS } from '../storage/limits.ts';
+import { EXPORT_LOOK_MS } from '../storage/limits.ts';
 import type { BaseVerifier } from './base-keeper.ts';
 import {
   VERIFY_MEMORY_BYTES_MIN,
@@ -150,9 +150,10 @@ export class ProcessVerifier implements BaseVerifier {
 
   async #checkDisk(bytesToCome: number): Promise<void> {
     const freeBytes = await this.#deps.freeBytes();
-    const neededBytes = bytesToCome + EXPORT_FREE_BYTES_MIN;
-    if (freeBytes >= neededBytes) return;
-    throw new Error(`the disk has ${freeBytes} bytes free, and ${neededBytes} are needed`);
+    if (freeBytes >= bytesToCome) return;
+    throw new Error(
+      `the disk has ${Math.max(0, freeBytes)} bytes free beyond its reserve, and ${bytesToCome || 'more'} are needed`,
+    );
   }
 
   /** A failure is retried after the next verification. */

@@ -1,11 +1,11 @@
 // Finds a damaged member's peers, and what they can do for it.
 
-import { compareFitness, fitnessOf } from '../../lib/base/member-report.ts';
 import { ConfChangeType, decodeConfChange, EntryType } from '../../lib/proto/gen/raft.ts';
 import type { ConfState, Entry } from '../raft/types.ts';
 import type { ClusterSurvey, PeerState } from '../repair/repair-plan.ts';
 import { effectiveMemberIds } from './force-new.ts';
 import { formatId, type Member, parseConfChangeContext } from './member.ts';
+import { type PublishedStatus, readStatus } from './member-status.ts';
 import { parseV2Store } from './v2-store-reader.ts';
 
 /** Requests to a peer URL, which work before the member has started. */
@@ -35,7 +35,7 @@ export async function surveyCluster(
   );
   const ask = async (peer: Member, url: string): Promise<Answer> => {
     await peers.members(url, clusterId);
-    return { peer, url, status: await peers.status(url) };
+    return { peer, url, status: readStatus(await peers.status(url)) };
   };
   const others = members.filter(({ id }) => id !== nodeId);
   const asked = others.map((peer) =>
@@ -43,7 +43,7 @@ export async function surveyCluster(
   );
   const answers = (await Promise.all(asked)).filter((answer) => answer !== undefined);
   // A member that is behind may not have applied the alarm about itself.
-  const corruptIds = answers.flatMap(({ status }) => status['corruptIds']);
+  const corruptIds = answers.flatMap(({ status }) => status.corruptIds);
   const voters = members.filter(({ isLearner }) => !isLearner);
   return {
     voterCount: voters.length,
@@ -56,26 +56,19 @@ export async function surveyCluster(
 interface Answer {
   readonly peer: Member;
   readonly url: string;
-  readonly status: Readonly<Record<string, unknown>>;
+  readonly status: PublishedStatus;
 }
 
 function stateOf({ peer, url, status }: Answer, corruptIds: readonly unknown[]): PeerState {
-  const { isHealthy, isLeader, appliedIndex, sizeBytes, diskBytes = sizeBytes } = status;
-  const fitness = fitnessOf({ fitness: status['fitness'], isDamaged: isHealthy === false });
-  const store = {
-    appliedIndex: Number(appliedIndex),
-    // A compressed store takes less than its size.
-    sizeBytes: Math.min(Number(sizeBytes), Number(diskBytes)),
-    isLeader: isLeader === true,
-  };
+  const { isHealthy, isLeader, appliedIndex = 0, storeBytes: sizeBytes } = status;
   return {
     id: peer.id,
     url,
     isVoter: !peer.isLearner,
-    isHealthy: isHealthy === true || compareFitness(fitness, 'damaged') < 0,
+    isHealthy: isHealthy !== false,
     // An alarm with the ID 0 does not know which member has diverged.
     isCorrupt: [peer.id, 0n].some((id) => corruptIds.includes(formatId(id))),
-    store: isHealthy === undefined ? undefined : store,
+    store: isHealthy === undefined ? undefined : { appliedIndex, sizeBytes, isLeader },
   };
 }
 

@@ -53,12 +53,12 @@ export interface MemberStatus {
   readonly roundTripMs?: number;
   /** Both are absent for a member that runs Go etcd. */
   readonly appliedIndex?: number;
-  readonly sizeBytes?: number;
+  readonly sizeBytes?: number | undefined;
   /** 0 for no quota; absent if the member does not report it. */
-  readonly quotaBytes?: number;
+  readonly quotaBytes?: number | undefined;
   /** Whether its disk is neither stalled nor damaged. */
   readonly isHealthy?: boolean;
-  readonly report?: MemberReport;
+  readonly report?: MemberReport | undefined;
 }
 
 export interface MemberRow {

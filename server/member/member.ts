@@ -25,6 +25,7 @@ import { ClusterDuties } from '../node/cluster-duties.ts';
 import { countFailedPromotion } from '../node/metrics.ts';
 import { Node, type NodeDeps } from '../node/node.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
+import { keptLogBytesMax } from '../node/space/plan-space.ts';
 import type { VersionMonitorDeps } from '../node/version-monitor.ts';
 import { WatchPump } from '../node/watch-pump.ts';
 import { DEFAULT_MAX_UNCOMMITTED_BYTES } from '../raft/limits.ts';
@@ -222,6 +223,7 @@ function createIndexKeeper(
       ...timeOf(host),
       store,
       backend: storage.backend,
+      hasRoom: async () => ((await storage.spareBytes?.()) ?? Infinity) >= store.index.memoryBytes,
       leaseOf: (key) => (lessor.attachedCount > 0 ? lessor.leaseOf(key) : 0n),
       logger: logging.logger('member/parts/index-keeper.ts'),
       onFatal: hooks.onFatal,
@@ -254,6 +256,7 @@ export function openMemberStorage(
     threadCount: findMemoryBudget(config).threadCount,
     compression: config.storeCompression,
     keepsReserve: config.quotaMode === 'in-use',
+    quotaBytes: config.quotaBackendBytes,
     defragThresholdMegabytes: config.bootstrapDefragThresholdMegabytes,
     snapMetrics: {
       encodeSeconds: (seconds) => metrics.snapEncodeSeconds.observe(seconds),
@@ -437,7 +440,9 @@ function createSnapshotKeeper(
         saveRecord: (record, done) => wal.saveSnapshot(record, done),
         release: (index) => wal.releaseTo(index),
         purge: () => {
-          wal.purge(config.maxWalFiles);
+          const storeBytes = storage.files?.backend.diskBytes() ?? backend.sizeInUseBytes();
+          const keptBytes = keptLogBytesMax(config.quotaBackendBytes, storeBytes);
+          wal.purge(config.maxWalFiles, keptBytes - (storage.spill?.sizeBytes ?? 0));
           snapshots.purge();
         },
       },

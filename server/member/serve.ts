@@ -14,9 +14,9 @@ import { startV2Expiry } from './boot/v2-content.ts';
 import { DiskKeeper } from './disk/disk-keeper.ts';
 import { CorruptionChecks } from './duties/corruption-checks.ts';
 import { startElectionAdvance } from './duties/election-advance.ts';
+import { HandOver } from './duties/leadership-duties.ts';
 import { startLearnerDuties } from './duties/learner-duties.ts';
 import { startMemoryDuties } from './duties/memory-duties.ts';
-import { startPriorityDuties } from './duties/priority-duties.ts';
 import { startSpaceDuties } from './duties/space-duties.ts';
 import { createMember, electionTicks, type NetworkHooks, openMemberStorage } from './member.ts';
 import { openMemberTokens } from './parts/call-access.ts';
@@ -26,15 +26,16 @@ import type { MemberEdges, MemberLinks } from './parts/member-edges.ts';
 import type { MemberHost } from './parts/member-host.ts';
 import { createLeaseAccess } from './parts/member-leases.ts';
 import type { MemberParts } from './parts/member-parts.ts';
-import { handOver, outlastRemoval } from './peers/leaving.ts';
+import { outlastRemoval } from './peers/leaving.ts';
 import { createPeerPorts } from './peers/peer-ports.ts';
-import { unlessOut } from './peers/stepping-back.ts';
+import { createPeerSurvey, type PeerSurvey } from './peers/peer-survey.ts';
 
 /** A member with its network. */
 interface Built {
   readonly member: MemberParts;
   readonly links: MemberLinks;
-  readonly peers: MemberEdges['repairPeers'];
+  readonly survey: PeerSurvey;
+  readonly handOver: HandOver;
 }
 
 export class RunningServer {
@@ -140,12 +141,12 @@ export class RunningServer {
     const leases = createLeaseAccess(member, () => links.leader);
     const ports = createPeerPorts(member, leases, logging.logger('member/peers/peer-ports.ts'));
     const onRemoved = (): void => this.#onRemoved('known');
-    const links: MemberLinks = edges.connect(member, {
-      ...unlessOut(ports, member.disk),
-      leases,
-      onRemoved,
-    });
-    this.#built = { member, links, peers: edges.repairPeers };
+    const links: MemberLinks = edges.connect(member, { ...ports, leases, onRemoved });
+    const survey = createPeerSurvey(member, edges.repairPeers);
+    await life.onStop({ name: 'survey', phase: 'peers', close: () => edges.repairPeers.close() });
+    const handOver = new HandOver(member, { survey, activeSinceMs: links.activeSinceMs });
+    member.node.stalls.onLeaderTick = (reason): void => handOver.tick(reason);
+    this.#built = { member, links, survey, handOver };
     await this.#declareStop(this.#built);
     host.onBuilt?.(member);
     return this.#built;
@@ -160,7 +161,8 @@ export class RunningServer {
       machine: this.#repair,
       directory,
       peers: repairPeers,
-      beforeRestart,
+      beforeRestart: async () =>
+        await this.#built?.handOver.beforeStop(this.#logger).then(beforeRestart),
       logger: this.#logging.logger('member/disk/disk-keeper.ts'),
       onFatal: (error: unknown) => this.#fail(error),
     };
@@ -174,7 +176,7 @@ export class RunningServer {
   }
 
   /** The components that exist with the member, and only have something to do when it stops. */
-  async #declareStop({ member, links }: Built): Promise<void> {
+  async #declareStop({ member, handOver }: Built): Promise<void> {
     const { config, exports, indexKeeper } = member;
     const [life, logger] = [this.#life, this.#logger];
     const fields = { name: config.name, 'data-dir': config.dataDir };
@@ -183,7 +185,7 @@ export class RunningServer {
     await atStop('index checkpoint', 'store', () => indexKeeper.stop(this.#stoppingSinceMs));
     await life.onStop({ name: 'exports', phase: 'log', close: () => exports.stop() });
     await atStop('leadership', 'leadership', async () => {
-      if (this.#removal === 'none') await handOver(member, links.activeSinceMs, logger);
+      if (this.#removal === 'none') await handOver.beforeStop(logger);
     });
     await atStop('last line', 'done', () => logger.info('closed etcd server', fields));
     await atStop('first line', 'upkeep', () => {
@@ -195,7 +197,7 @@ export class RunningServer {
   }
 
   /** Takes the member's place in the cluster. */
-  async #join({ member, links, peers }: Built): Promise<void> {
+  async #join({ member, links, survey, handOver }: Built): Promise<void> {
     const { config, host, disk, duties } = member;
     const [life, logging] = [this.#life, this.#logging];
     await links.openPeers();
@@ -230,7 +232,8 @@ export class RunningServer {
     await this.#repeat('learners', () => startLearnerDuties(member, links.activeSinceMs, learners));
     const space = {
       logger: logging.logger('member/duties/space-duties.ts'),
-      peers,
+      ...{ survey, handOver, links },
+      onRemoved: (): void => this.#onRemoved('known'),
       onFatal: (error: unknown): void => this.#fail(error),
     };
     await this.#repeat('space', () => startSpaceDuties(member, space));
@@ -254,8 +257,13 @@ export class RunningServer {
     await resetPassword({ ...member, clock: member.host.clock, logger: this.#logger }, () =>
       member.host.openDirectory?.(member.config).takePasswordRequest?.(),
     );
-    await this.#repeat('priority', () => startPriorityDuties(member), 'upkeep');
-    const { indexKeeper, storage } = member;
+    const { indexKeeper, storage, host, config, node, disk } = member;
+    const followPriority = (): Cancel =>
+      host.scheduler.every(config.electionTimeoutMs, () => {
+        node.leadership.followPriority(disk.fitness === 'fit');
+        node.wake();
+      });
+    await this.#repeat('priority', followPriority, 'upkeep');
     const life = this.#life;
     await life.start({ name: 'index keeper', phase: 'upkeep', start: () => indexKeeper.start() });
     await life.start({
@@ -290,10 +298,7 @@ export class RunningServer {
   #network(): NetworkHooks {
     const built = (): Built => must(this.#built, 'the member is built');
     return {
-      send: (messages) => {
-        const { member, links } = built();
-        if (member.disk.space !== 'out') links.send(messages);
-      },
+      send: (messages) => built().links.send(messages),
       flush: () => built().links.flush(),
       activeSinceMs: (id) => built().links.activeSinceMs(id),
       promoteAtLeader: (...request) => built().links.promoteAtLeader(...request),

@@ -214,10 +214,6 @@ export const SLOW_LAG_MS_MIN = 200;
 export const SLOW_LAG_FACTOR = 2;
 export const SLOW_MS = 15_000;
 
-/** The wait between two handovers of one slow member doubles, since each extends all leases. */
-export const SLOW_HAND_OVER_MS_MIN: number = 5 * 60_000;
-export const SLOW_HAND_OVER_MS_MAX: number = 60 * 60_000;
-
 /** Longer stalls defer the expiry of leases. Shorter ones are normal on a busy machine. */
 export const LEASE_PAUSE_AFTER_MS = 500;
 
@@ -237,12 +233,20 @@ export const PRIORITY_LOOKS_PER_RANK: number = 3;
  * Priority leaves a deliberate transfer alone for this long: enough to defragment or stop a member.
  */
 export const PRIORITY_YIELD_MS: number = 5 * 60_000;
+
 /**
- * The wait between transfers to one member starts here and doubles, since each extends all leases.
+ * The first and the longest wait before a transfer is repeated. The wait doubles, since a transfer
+ * pauses writes and extends all leases. A link that keeps failing, or a load that slows down
+ * whoever leads, then costs one election an hour.
  */
-export const PRIORITY_BACKOFF_MS_MIN: number = 60_000;
-/** A member whose link keeps failing then costs one election an hour. */
-export const PRIORITY_BACKOFF_MS_MAX: number = 60 * 60_000;
+export const TRANSFER_BACKOFF_MS = {
+  leaving: [0, 0],
+  stalled: [0, 0],
+  damaged: [1000, 30_000],
+  short: [5000, 30_000],
+  slow: [300_000, 3_600_000],
+  priority: [60_000, 3_600_000],
+} as const;
 
 /** Tries of a password reset at a start. Each may wait for the request timeout. */
 export const PASSWORD_RESET_TRIES = 3;

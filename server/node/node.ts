@@ -35,7 +35,7 @@ import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { ForeignProposals } from './foreign-proposals.ts';
 import { LeaderContact } from './leader-contact.ts';
-import { LeaderPriority } from './leader-priority.ts';
+import { Leadership } from './leadership.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { LeaseProposer } from './lease-proposer.ts';
 import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
@@ -109,7 +109,7 @@ export class Node implements Proposer {
   readonly background: Background;
   readonly applier: Applier;
   readonly stalls: StallGuard;
-  readonly priority: LeaderPriority;
+  readonly leadership: Leadership;
   readonly contact: LeaderContact;
   readonly ids: RequestIdGenerator;
   readonly screen: ProposalScreen;
@@ -169,7 +169,7 @@ export class Node implements Proposer {
       options.heartbeatIntervalMs,
       options.electionTimeoutMs,
     );
-    this.priority = new LeaderPriority({ ...deps, readIndex: (read) => this.readIndex(read) });
+    this.leadership = new Leadership({ ...deps, readIndex: (read) => this.readIndex(read) });
     const leaseTime = { clock: this.stalls.leaseClock, scheduler: deps.scheduler };
     const proposer = new LeaseProposer(this, deps);
     this.#leases = new LeaseKeeper(deps.lessor, leaseTime, options.electionTimeoutMs, proposer);
@@ -282,7 +282,7 @@ export class Node implements Proposer {
 
   /** A message from another member. */
   step(message: Message): StepResult {
-    if (message.type === MessageType.transferLeader && !this.priority.admits(message.from)) {
+    if (message.type === MessageType.transferLeader && !this.leadership.admits(message.from)) {
       return ignored('dropped');
     }
     const usable = message.type === MessageType.prop ? this.#foreign.usablePart(message) : message;
@@ -422,7 +422,7 @@ export class Node implements Proposer {
     }
     if (before.leader !== state.leader) {
       this.#foreign.forget();
-      this.priority.onLeaderChanged(state.leader);
+      this.leadership.onLeaderChanged(state.leader);
       if (state.leader !== 0n) this.#deps.metrics.leaderChangesSeen.inc();
       if (state.role === 'leader') this.#electedMs = this.#deps.clock.monotonicMs();
     }

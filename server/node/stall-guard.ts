@@ -1,4 +1,4 @@
-// Acts on a stalled or slow log. Once the others commit much faster, it hands over leadership, and
+// Acts on a stalled or slow log. Once the others commit much faster, it asks for a handover, and
 // fails waiting requests if the disk hangs. While all disks are slow, leadership stays where it is.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -7,13 +7,7 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { LeaseClock } from './lease-clock.ts';
-import {
-  LEASE_PAUSE_AFTER_MS,
-  LEASE_PAUSE_WRITES_MS_MAX,
-  SLOW_HAND_OVER_MS_MAX,
-  SLOW_HAND_OVER_MS_MIN,
-  STALL_MS_MIN,
-} from './limits.ts';
+import { LEASE_PAUSE_AFTER_MS, LEASE_PAUSE_WRITES_MS_MAX, STALL_MS_MIN } from './limits.ts';
 import { StallDetector, type StallState } from './stall-detector.ts';
 
 export interface StallGuardDeps {
@@ -28,13 +22,13 @@ export class StallGuard {
   readonly leaseClock: LeaseClock;
   /** The member refuses clients for another reason, so it takes no renewals either. */
   isSuspended = false;
+  /** Called at each tick of a leader, with the reason for a handover if its log gives one. */
+  onLeaderTick: (reason: 'stalled' | 'slow' | undefined) => void = () => undefined;
   readonly #deps: StallGuardDeps;
   readonly #detector: StallDetector;
   #committed = 0;
   /** The first and the latest commit since renewals could last be taken. */
   #pausedWrites: { readonly firstMs: number; readonly lastMs: number } | undefined = undefined;
-  /** The last handover because of a slow disk, and the wait before another. */
-  #slowHandOver = { atMs: Number.NEGATIVE_INFINITY, waitMs: 0 };
 
   constructor(deps: StallGuardDeps, tickMs: number, electionTimeoutMs: number) {
     this.#deps = deps;
@@ -49,6 +43,11 @@ export class StallGuard {
   /** The disk has long been much slower than those of a quorum. */
   get isSlow(): boolean {
     return this.#detector.isSlow;
+  }
+
+  /** A handover may soon be due. */
+  get isLagging(): boolean {
+    return this.isSlow || this.#detector.waitMs >= STALL_MS_MIN / 2;
   }
 
   /** How long the current stall has lasted; 0 without one. */
@@ -70,12 +69,11 @@ export class StallGuard {
     if (this.state !== before) this.#onChange(before);
     if (raft.leadingTerm === 0) return;
     const { isOvertaken, isWaiting, isSlow } = this.#detector;
-    if (this.state === 'leftBehind') this.#handOver('stalled');
-    else if (isOvertaken) this.#handOverIfDue();
     // Without clients that write, this entry shows how fast the others are.
-    else if (isWaiting && raft.committed === raft.lastIndex) raft.propose([EMPTY_BYTES]);
+    if (isWaiting && !isOvertaken && raft.committed === raft.lastIndex) raft.propose([EMPTY_BYTES]);
     // At this moment the members that have the last commit are known to be the fast ones.
-    else if (isSlow && raft.committed > raft.durableIndex) this.#handOverIfDue();
+    const isBehind = isOvertaken || (isSlow && raft.committed > raft.durableIndex);
+    this.onLeaderTick(this.state === 'leftBehind' ? 'stalled' : isBehind ? 'slow' : undefined);
   }
 
   #defersExpiry(): boolean {
@@ -106,26 +104,5 @@ export class StallGuard {
       'the cluster continues without this member; refusing clients until its disk responds',
     );
     this.failRequests();
-  }
-
-  /** Backs off, because a load that slows down whoever leads would pass leadership around. */
-  #handOverIfDue(): void {
-    const atMs = this.#deps.clock.monotonicMs();
-    const { atMs: lastMs, waitMs } = this.#slowHandOver;
-    if (atMs - lastMs < waitMs || !this.#handOver('slow')) return;
-    const isRecent = atMs - lastMs < waitMs + SLOW_HAND_OVER_MS_MAX;
-    const nextMs = isRecent ? Math.min(2 * waitMs, SLOW_HAND_OVER_MS_MAX) : SLOW_HAND_OVER_MS_MIN;
-    this.#slowHandOver = { atMs, waitMs: nextMs };
-  }
-
-  #handOver(reason: 'stalled' | 'slow'): boolean {
-    const { raft, logger } = this.#deps;
-    const active = raft.status().members.filter(({ recentActive }) => recentActive);
-    const next = raft.successorAmong(active.map(({ id }) => id));
-    if (next === undefined) return false;
-    logger.warn(`handing over leadership because the disk is ${reason}`, {
-      'transferee-member-id': next.toString(16),
-    });
-    return raft.transferLeadership(next);
   }
 }

@@ -132,31 +132,6 @@ export class RawNode {
     return ACCEPTED;
   }
 
-  /**
-   * The other voter among `ids` that should take over from this leader. Proposals are dropped until
-   * it has caught up, so it is the one that lacks the least. Then priority decides, then the longer
-   * log, and last the order of `ids`.
-   */
-  successorAmong(ids: readonly MemberId[]): MemberId | undefined {
-    const { id: self, role, members, log, priorities } = this.#core;
-    if (role !== 'leader') return undefined;
-    return ids
-      .flatMap((id) => members.find(id) ?? [])
-      .filter(({ id, isLearner }) => id !== self && !isLearner)
-      .sort(
-        (a, b) =>
-          Math.min(b.match, log.committed) - Math.min(a.match, log.committed) ||
-          priorities.compare(a.id, b.id) ||
-          b.match - a.match,
-      )[0]?.id;
-  }
-
-  /** False if this member does not lead, or no voter among `ids` can take over. */
-  handOver(ids: readonly MemberId[]): boolean {
-    const next = this.successorAmong(ids);
-    return next !== undefined && this.transferLeadership(next);
-  }
-
   /** Hands leadership to `to`, or asks the leader to. False when that cannot be tried. */
   transferLeadership(to: MemberId): boolean {
     const core = this.#core;

@@ -55,8 +55,6 @@ export type RepairEffect =
   /** Replaces the store, calling `replacing` before the first change, and then `copied`. */
   | { readonly kind: 'copy'; readonly source: PeerState }
   | { readonly kind: 'record'; readonly record: RepairRecord }
-  /** Transfers leadership to one of these, if this member has it. */
-  | { readonly kind: 'handOver'; readonly to: readonly bigint[] }
   /** Lets the start open the store. */
   | { readonly kind: 'open' }
   /** `isUrgent`: memory can no longer be trusted, so nothing may run first. */
@@ -170,10 +168,7 @@ export class RepairMachine {
       return this.#follow({ kind: 'refuse', advice: `the repair cannot begin: ${result.problem}` });
     }
     const { hasPeers, cluster, freeBytes } = result;
-    const plan = planRepair(this.#facts(hasPeers), cluster, freeBytes);
-    const fit = cluster.peers.filter((peer) => peer.isVoter && peer.isHealthy && !peer.isCorrupt);
-    if (this.#state === 'waiting' || fit.length === 0) return this.#follow(plan);
-    return [{ kind: 'handOver', to: fit.map(({ id }) => id) }, ...this.#follow(plan)];
+    return this.#follow(planRepair(this.#facts(hasPeers), cluster, freeBytes));
   }
 
   /** The copy is complete. From now on the old store may not fit the log. */
@@ -229,7 +224,7 @@ export class RepairMachine {
       const mayWait = plan.kind === 'wait' && this.#record.isFatal && canRestart;
       return [...this.#advise(plan.advice), ...(mayWait ? [this.#next()] : this.#openDamaged())];
     }
-    // The first round only transfers leadership and lets calls in flight finish.
+    // The first round only lets leadership move and calls in flight finish.
     const isEarly = this.#surveyCount++ < (this.#mayPass ? READ_ERROR_SURVEYS : 1);
     if (plan.kind !== 'repair') return [...this.#advise(plan.advice), this.#next()];
     if (isEarly) return [this.#next()];

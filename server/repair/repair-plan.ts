@@ -94,7 +94,10 @@ export function planRepair(
   }
   const neededBytes = Math.ceil(COPY_SPACE_FACTOR * source.store.sizeBytes);
   if (freeBytes < neededBytes) {
-    return { kind: 'wait', advice: `the repair needs ${neededBytes} bytes of free disk space` };
+    return {
+      kind: 'wait',
+      advice: `the repair needs ${neededBytes} bytes of free disk space, beside that for the log`,
+    };
   }
   const retryMs = Math.min(RETRY_MS_MIN * 2 ** (facts.failures - 1), RETRY_MS_MAX);
   // The wall clock may have been set back.

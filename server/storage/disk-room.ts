@@ -6,9 +6,9 @@ import { resolve } from 'node:path';
 import { type DiskSpace, diskSpaceOf } from '../../lib/process/disk-space.ts';
 import type { DataPaths } from './data-dir.ts';
 import {
+  LOG_RESERVE_BYTES,
   RESERVE_DISK_PART,
   RESERVED_FLUSHES,
-  RESERVED_SEGMENTS,
   RESERVED_STEPS,
   SEGMENT_BYTES_MIN,
   SEGMENTS_PER_SMALL_DISK,
@@ -28,8 +28,6 @@ export interface DataSpace {
   asideBytes(): Promise<number>;
   dropAside(): Promise<void>;
 }
-
-const LOG_RESERVE_BYTES: number = RESERVED_SEGMENTS * SEGMENT_SIZE_BYTES;
 
 export async function dataSpace(backend: RocksBackend, paths: DataPaths): Promise<DataSpace> {
   const isShared = (await stat(paths.rocks)).dev === (await stat(paths.wal)).dev;
@@ -63,6 +61,16 @@ export function storeRoom({ liveGeneration }: RocksBackend, space: DiskSpace): R
     ? Math.min(RESERVED_STEPS * stepBytes, state.tableBytes() / 2)
     : Math.min(COMPACTED_TABLES_MAX * flushBytes, state.tableBytes() / 2);
   return roomOf(space, LOG_RESERVE_BYTES + RESERVED_FLUSHES * flushBytes + outputBytes);
+}
+
+/**
+ * The free space that exports, checkpoints and other optional files may take. They leave the log's
+ * reserve, and on top of it that of a `guarded` store, so that they never make a member short.
+ */
+export async function scratchBytes(directory: string, guarded?: RocksBackend): Promise<number> {
+  const space = await diskSpaceOf(directory);
+  const storeBytes = guarded === undefined ? 0 : storeRoom(guarded, space).reserveBytes;
+  return space.freeBytes - roomOf(space, LOG_RESERVE_BYTES).reserveBytes - storeBytes;
 }
 
 /** Smaller on a small disk, since the log is freed by whole segments. */

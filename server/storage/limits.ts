@@ -1,5 +1,7 @@
 // Limits of database exports, each with its reason. Subfolders have their own.
 
+import { SEGMENT_SIZE_BYTES } from './wal/limits.ts';
+
 /**
  * Concurrent client exports, from first byte written to last byte sent. Each may be a file as large
  * as the database. This allows a backup, an inspection and a test copy; more would only compete for
@@ -18,13 +20,6 @@ export const PEER_EXPORTS_MAX = 4;
 
 /** Queued peer exports. The transport has at most 16 in flight. */
 export const PEER_EXPORTS_WAITING_MAX = 16;
-
-/**
- * Disk space that an export leaves free: two WAL segments, as much as the log may fill between
- * checks. A full disk is fatal for the log. A larger reserve would prevent backups on one-gigabyte
- * volumes.
- */
-export const EXPORT_FREE_BYTES_MIN: number = 128 * 1024 * 1024;
 
 /**
  * Interval between free-space checks during an export. In pages, 1 KB records take 1.3 times their
@@ -54,11 +49,8 @@ export const RECEIVE_RESTS_MS_MAX = 60_000;
 /** Entries of a spill that are read together: what one Raft message holds. */
 export const SPILL_CHUNK_BYTES: number = 1024 * 1024;
 
-/** Twenty minutes of 500 Pods a second. A member that is further behind gains from a snapshot. */
-export const SPILL_BYTES_MAX: number = 8 * 1024 * 1024 * 1024;
-
 /** Free disk space for the log: the next segment, and one more until the alarm takes effect. */
-export const RESERVED_SEGMENTS = 2;
+export const LOG_RESERVE_BYTES: number = 2 * SEGMENT_SIZE_BYTES;
 
 /** Free disk space for the store: a table, RocksDB's log for it, and the log of the next. */
 export const RESERVED_FLUSHES = 3;
@@ -74,6 +66,13 @@ export const SEGMENT_BYTES_MIN: number = 4_000_000;
 
 /** The most of a disk that is kept free, so that a small one stays usable. */
 export const RESERVE_DISK_PART: number = 1 / 4;
+
+/**
+ * A defragmentation, a received store and a repair end by freeing space, so they may use the
+ * reserve. They leave half of the log's part, or an eighth of the reserve of a small disk.
+ */
+export const COPY_FREE_BYTES_MIN: number = LOG_RESERVE_BYTES / 2;
+export const COPY_FREE_DISK_FRACTION: number = RESERVE_DISK_PART / 8;
 
 /**
  * A smaller store is sent as a database. Its files are mostly RocksDB's logs, which hold deleted

@@ -10,7 +10,7 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
 import type { SpilledEntries, SpilledLog } from '../raft/spilled-log.ts';
 import type { Entry } from '../raft/types.ts';
-import { SPILL_BYTES_MAX, SPILL_CHUNK_BYTES } from './limits.ts';
+import { SPILL_CHUNK_BYTES } from './limits.ts';
 import { freeBuffers } from './rocks/free-buffers.ts';
 
 /** The term as a double, the type, and the length of the data. */
@@ -35,7 +35,7 @@ export class LogSpill implements SpilledLog {
   #sizeBytes = 0;
   #hasFailed = false;
 
-  /** `roomBytes`: the free disk space that the member itself does not need. */
+  /** `roomBytes`: the size that the file may have at this moment. */
   constructor(path: string, roomBytes: () => number, logger: Logger) {
     this.#path = path;
     this.#roomBytes = roomBytes;
@@ -50,9 +50,8 @@ export class LogSpill implements SpilledLog {
     return this.#sizeBytes;
   }
 
-  /** It leaves half of the room to the store, whose writes it repeats. */
   hasRoom(): boolean {
-    return !this.#hasFailed && this.#sizeBytes < Math.min(SPILL_BYTES_MAX, this.#roomBytes());
+    return !this.#hasFailed && this.#sizeBytes < this.#roomBytes();
   }
 
   add(previousTerm: number, entries: readonly Entry[]): void {

@@ -8,12 +8,12 @@ import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
-import { freeBytesOf } from '../../lib/process/disk-space.ts';
+import { diskSpaceOf } from '../../lib/process/disk-space.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
+import { scratchBytes, storeRoom } from './disk-room.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,
-  EXPORT_FREE_BYTES_MIN,
   EXPORT_LOOK_MS,
   EXPORT_PIECE_BYTES,
   LINKED_STORE_BYTES_MIN,
@@ -69,7 +69,7 @@ export interface SnapshotExportsDeps {
   /** Holds the temporary files. Their names start with "tmp", so startup deletes any leftovers. */
   readonly directory: string;
   readonly logger: Logger;
-  /** Bytes that the disk of a directory has left. */
+  /** The free space that exports may take; see scratchBytes. */
   readonly freeBytes?: ((directory: string) => Promise<number>) | undefined;
 }
 
@@ -95,12 +95,14 @@ export class SnapshotExports {
   readonly #lanes: Readonly<Record<ExportLane, PlaceQueue>>;
   readonly #live: Set<LiveExport> = new Set();
   readonly #making: Set<MakingExport> = new Set();
+  /** The exports that have captured the store's tables, and still read them. */
+  readonly #reading: Set<AbortController> = new Set();
   #linked: readonly LinkedFiles[] = [];
   #isStopped = false;
 
   constructor(deps: SnapshotExportsDeps) {
     this.#deps = deps;
-    this.#freeBytes = deps.freeBytes ?? freeBytesOf;
+    this.#freeBytes = deps.freeBytes ?? scratchBytes;
     this.#lanes = {
       client: new PlaceQueue(
         Math.min(CLIENT_EXPORTS_MAX, streamThreadsMax()),
@@ -134,12 +136,14 @@ export class SnapshotExports {
         abort.signal.throwIfAborted();
         logger.info('cannot link the files of the store; sending a database instead', { error });
       };
+      const isHarmful = store.garbage.sizeBytes > 0 && (await this.wouldRewriteEndOne());
       const linked =
-        store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN
+        store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN && !isHarmful
           ? await LinkedFiles.open({ store, onView, signal: abort.signal }).catch(failed)
           : undefined;
       if (linked === undefined) return this.#openStream('peer', path, abort, onView);
       this.#linked = [...this.#linked.filter(({ isClosed }) => !isClosed), linked];
+      this.#reading.add(abort);
       return linked;
     });
   }
@@ -153,8 +157,8 @@ export class SnapshotExports {
     const { store, directory } = this.#deps;
     const sizeBytes = store.sizeInUseBytes();
     // A stream needs no disk, so it is worth a thread where the file would be refused.
-    const fits = async (): Promise<boolean> =>
-      (await this.#freeBytes(directory)) >= sizeBytes + EXPORT_FREE_BYTES_MIN;
+    const fits = async (): Promise<boolean> => (await this.#freeBytes(directory)) >= sizeBytes;
+    this.#reading.add(abort);
     const reader =
       isWorthThread(sizeBytes) || (canRunThreads() && !(await fits()))
         ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
@@ -169,8 +173,20 @@ export class SnapshotExports {
     const whenOver = opened.then(({ whenClosed }) => whenClosed, nothing);
     const live: LiveExport = { abort, whenOver };
     this.#live.add(live);
-    void whenOver.then(() => this.#live.delete(live));
+    void whenOver.then(() => this.#live.delete(live) && this.#reading.delete(abort));
     return { opened, abandon: () => abort.abort(new EtcdError('canceled')) };
+  }
+
+  get isReading(): boolean {
+    return this.#reading.size > 0;
+  }
+
+  /** Whether the disk lacks the room for new tables beside those that an export reads. */
+  async wouldRewriteEndOne(): Promise<boolean> {
+    const { store, directory } = this.#deps;
+    if (!this.isReading) return false;
+    const room = storeRoom(store, await diskSpaceOf(directory));
+    return room.freeBytes - room.reserveBytes < store.diskBytes();
   }
 
   /** The disk space of files that RocksDB has replaced, and that exports still read. */
@@ -222,7 +238,9 @@ export class SnapshotExports {
   }
 
   async #openFile(path: string, abort: AbortController, onView: () => void): Promise<ExportSource> {
+    this.#reading.add(abort);
     const totalBytes = await this.#make(path, abort, onView);
+    this.#reading.delete(abort);
     const file = await open(path, 'r');
     // Reused, because allocating megabytes of buffers triggers full collections in V8.
     let piece = EMPTY_BYTES;
@@ -255,7 +273,7 @@ export class SnapshotExports {
 
   async #checkRoom(making: MakingExport): Promise<void> {
     const { directory, logger } = this.#deps;
-    let neededBytes = making.expectedBytes + EXPORT_FREE_BYTES_MIN;
+    let neededBytes = making.expectedBytes;
     for (const earlier of [...this.#making]) {
       if (earlier === making) break;
       neededBytes += await bytesToCome(earlier);
@@ -274,11 +292,9 @@ export class SnapshotExports {
     const { directory, logger } = this.#deps;
     if ([...this.#making].at(-1) !== making) return;
     const freeBytes = await this.#freeBytes(directory).catch(nothing);
-    if (freeBytes === undefined || freeBytes >= EXPORT_FREE_BYTES_MIN || abort.signal.aborted)
-      return;
+    if (freeBytes === undefined || freeBytes >= 0 || abort.signal.aborted) return;
     logger.warn('canceled a database snapshot: the disk is nearly full', {
       'free-bytes': freeBytes,
-      'needed-bytes': EXPORT_FREE_BYTES_MIN,
     });
     abort.abort(new EtcdError('noSpaceForSnapshot'));
   }

@@ -53,3 +53,21 @@ it('continues its chain from the Raft log', () =>
       return member.log.includes('"purged"');
     });
   }));
+
+it('keeps no more log for a failing archive than the quota allows', () =>
+  TestCluster.run({}, async (cluster) => {
+    writeFileSync(`${cluster.root}/file`, '');
+    const args = [
+      ...[`--archive-url=file://${cluster.root}/file`, `--quota-backend-bytes=${100 * MIB}`],
+      ...[`--memory-limit-bytes=${256 * MIB}`, '--max-wals=1', '--quota-mode=in-use'],
+    ];
+    const member = await cluster.create({ name: 'a', args });
+    await cluster.foundWith([member]);
+    for (let i = 1; i <= 220; i++) {
+      const { header } = await member.client.kv.put('key', VALUE, { timeoutMs: 60_000 });
+      if (i % 20 === 0) await member.client.kv.compact(header.revision, { physical: true });
+    }
+    const segments = () =>
+      readdirSync(`${member.dataDir}/member/wal`).filter((name) => name.endsWith('.wal'));
+    await until('a short log', () => segments().length <= 2);
+  }));

@@ -106,6 +106,44 @@ describe.runIf(process.getuid?.() === 0)('full disks', () => {
       await retried('a write', () => leader.client.kv.put('key', 'again'));
     }));
 
+  it('counts a member that has stepped back as down, and stops it once it is removed', () =>
+    TestCluster.run(optionsOf(3), async (cluster) => {
+      const [leader, full] = await cluster.leaderFirst();
+      const { memberId } = (await full.status()).header;
+      const seenLength = leader.log.length;
+      await fillVolume(full, 24 * MIB);
+      await until('its absence', () => leader.log.includes('peer became inactive', seenLength));
+      await expect(leader.client.cluster.memberAdd(['http://127.0.0.1:1'])).rejects.toThrow(
+        'unhealthy',
+      );
+      await leader.client.cluster.memberRemove(memberId);
+      await full.whenLogged('permanently removed');
+    }));
+
+  it('keeps a member out whose backlog does not fit, although the quorum needs it', () =>
+    TestCluster.run(optionsOf(3), async (cluster) => {
+      const [leader, full, third] = await cluster.leaderFirst();
+      await fillVolume(full, 20 * MIB);
+      await full.whenProbed('/readyz', 503);
+      await write(leader, 120);
+      await third.stop();
+      await until('no leader', async () => (await leader.status()).leader === 0n);
+      await cluster.restart(third);
+      await retried('a write', () => leader.client.kv.put('key', 'value'));
+      expect([full.exits, full.log.includes('rejoining')]).toEqual([[], false]);
+    }));
+
+  it('passes over a nearly full member when the leader stops, and writes on with it', () =>
+    TestCluster.run(optionsOf(3), async (cluster) => {
+      const [leader, short, fit] = await cluster.leaderFirst();
+      await fillVolume(short, 50 * MIB);
+      await short.whenLogged('the disk is nearly full');
+      await leader.stop();
+      await write(fit, 8);
+      await cluster.restart(leader);
+      expect(short.log).not.toMatch(/became leader|raising alarm/);
+    }));
+
   it('ends under NOSPACE when all fill up, and recovers by deletes and a compaction', () =>
     TestCluster.run(optionsOf(3), async (cluster) => {
       const [leader] = await cluster.leaderFirst();

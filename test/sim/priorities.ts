@@ -12,7 +12,7 @@ export function startPriorities({ scenario, machines, bootListeners }: SimWorld)
     };
     // Like Go etcd, a member without a priority knows of none and never asks to lead.
     if (scenario.priorities[machines.indexOf(machine)] === undefined)
-      node.priority.look = () => undefined;
+      node.leadership.followPriority = () => undefined;
     else {
       announce();
       scheduler.every(electionTimeoutMs(scenario), announce);

@@ -24,6 +24,8 @@ export class StoreDisk {
   isMissing = false;
   /** Deleted records, which keep their room until they are removed. */
   garbageBytes = 0;
+  /** A running backup, and the size of the replaced tables that it keeps on the disk. */
+  backup: { heldBytes: number } | undefined = undefined;
   /** The part of it that each deletion has made, until the deletion is durable. */
   readonly #deleted: Map<StoreChange, number> = new Map();
   #isInspected = false;
@@ -206,6 +208,7 @@ export class SimBackend implements Backend {
     const sizeBytes = this.#disk.garbageBytes;
     const remove = async (): Promise<void> => {
       await this.sync();
+      if (this.#disk.backup) this.#disk.backup.heldBytes ||= this.#image.sizeBytes + sizeBytes;
       this.#disk.garbageBytes = Math.max(0, this.#disk.garbageBytes - sizeBytes);
     };
     return { sizeBytes, neededBytes: this.#image.sizeBytes / 16, remove };

@@ -62,6 +62,9 @@ function connect(
       host.onLeaderChanged(process, state);
       if (node.leader !== 0n) renewals.abandon();
     },
+    setSuspended: (isSuspended) => {
+      process.isSuspended = isSuspended;
+    },
     onChanged: nothing,
     onRestored: nothing,
     activeSinceMs,

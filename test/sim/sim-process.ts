@@ -58,6 +58,8 @@ export class SimProcess {
   ending: CrashKind | undefined = undefined;
   /** It has asked to be started again. */
   isRestarting = false;
+  /** It has closed its Raft connections. */
+  isSuspended = false;
   isAlive = true;
   #pausedUntilUs = 0;
   /** Crash points left before the process ends by itself; negative for never. */
@@ -211,6 +213,7 @@ export class SimProcess {
   }
 
   send(messages: readonly Message[]): void {
+    if (this.isSuspended) return;
     this.crashPoint('before messages leave');
     for (const message of messages) {
       if (message.type === MessageType.snap) this.host.sendSnapshot(this, message);

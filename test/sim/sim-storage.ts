@@ -89,7 +89,7 @@ function watchedLog(process: SimProcess, { wal, log }): MemberStorage['wal'] {
     },
     saveSnapshot: (record, done) => wal.saveSnapshot(record, done),
     releaseTo: (index) => wal.releaseTo(index),
-    purge: (count) => wal.purge(count),
+    purge: (count, keptBytes) => wal.purge(count, keptBytes),
     purgeOld: (keptBytes) => wal.purgeOld(keptBytes),
     keepFrom: (index) => wal.keepFrom(index),
     get needsOld() {
@@ -119,7 +119,17 @@ function simDatabases(process: SimProcess, backend: SimBackend): Databases {
     return { opened, abandon: () => undefined };
   };
   return {
-    openExports: () => ({ stream, stop: async () => undefined }),
+    openExports: () => ({
+      stream,
+      stop: async () => undefined,
+      get isReading() {
+        return machine.store.backup !== undefined;
+      },
+      heldBytes: async () => machine.store.backup?.heldBytes ?? 0,
+      yieldSpace: () => {
+        machine.store.backup = undefined;
+      },
+    }),
     receive: async (body, index) => {
       // The database is on disk before Raft hears of it.
       machine.received.set(index, await download(process, body));

@@ -5,7 +5,6 @@ import { promiseHooks } from 'node:v8';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
-import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import { bootstrapLog, initialCluster } from '../../server/cluster/bootstrap.ts';
@@ -293,7 +292,7 @@ export class SimWorld implements SimHost {
     const delayUs = this.network.bulkDelayUs(from.machine.id, to);
     this.queue.after(delayUs ?? 100_000, () => {
       const process = this.#byId.get(to)?.process;
-      if (delayUs === undefined || process?.isServing !== true) {
+      if (delayUs === undefined || process?.isServing !== true || process.isSuspended) {
         done(false);
         return;
       }
@@ -305,10 +304,7 @@ export class SimWorld implements SimHost {
       process.run(() => {
         process.parts.ports.snapshots.receive(message, chunks).then(
           () => end(true),
-          (error) =>
-            error.code === 'ENOSPC' || error.message === DISK_NEARLY_FULL
-              ? end(false)
-              : process.onFatal(error),
+          (error) => (error.code === 'ENOSPC' ? end(false) : process.onFatal(error)),
         );
       });
     });
@@ -367,6 +363,7 @@ export class SimWorld implements SimHost {
     const peer = this.#byId.get(id);
     const own = process.machine;
     if (peer?.process?.isServing !== true) return undefined;
+    if (peer.process.isSuspended || process.isSuspended) return undefined;
     if (this.network.isBlocked(own.id, id) || this.network.isBlocked(id, own.id)) return undefined;
     const sinceUs = Math.max(peer.bootedAtUs, own.bootedAtUs);
     return own.clock.monotonicMs() - ((this.queue.nowUs - sinceUs) / 1000) * own.clock.rate;
@@ -454,7 +451,7 @@ export class SimWorld implements SimHost {
 
   #deliver(to: bigint, message: Message): void {
     const process = this.#byId.get(to)?.process;
-    if (process?.isServing !== true) {
+    if (process?.isServing !== true || process.isSuspended) {
       this.#unreachable(message.from, to);
       return;
     }
@@ -463,9 +460,7 @@ export class SimWorld implements SimHost {
       return;
     }
     process.run(() => {
-      // The port of a member that has stepped back hides the message from its node.
-      const { node, ports, disk } = process.parts;
-      const result = (disk.space === 'out' ? ports.raft : node).step(message);
+      const result = process.parts.node.step(message);
       if (result?.kind === 'ignored' && FORBIDDEN.has(result.reason)) {
         this.fail(`m${process.machine.number} calls a message ${result.reason}`, undefined);
       }

@@ -210,7 +210,7 @@ export const LEASE_KEYS_PER_TURN = 5000;
  */
 export const MESSAGE_FIELDS_MAX: number = 128 * 1024;
 
-/** How long a damaged member waits for a peer's state. */
+/** How long a member waits for a peer's status. */
 export const SURVEY_TIMEOUT_MS = 2000;
 
 /** Of a text in a member's status. Two of them must fit the 4 KiB that a console accepts. */

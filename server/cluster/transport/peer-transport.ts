@@ -48,6 +48,8 @@ export class PeerTransport {
   #isStarted = false;
   #isRemovedHere = false;
   #isStopped = false;
+  /** Also true once the transport has stopped. */
+  #isSuspended = false;
 
   constructor(options: PeerTransportOptions) {
     const { localId, raft, logger, clock, onPermanentlyRemoved } = options;
@@ -118,7 +120,7 @@ export class PeerTransport {
 
   /** Does nothing when the peer is known. Throws memberBadUrls. */
   addPeer(id: MemberId, urls: readonly string[]): void {
-    if (this.#isStopped || this.#peers.has(id) || id === this.context.identity.localId) return;
+    if (this.#isSuspended || this.#peers.has(id) || id === this.context.identity.localId) return;
     const abort = newAbort();
     const peer = new Peer(this.#contextOf(id, urls, abort.signal), this.#sender, abort);
     this.#peers.set(id, peer);
@@ -134,7 +136,7 @@ export class PeerTransport {
   /** Records the URLs of a sender that is not yet a known member. Throws memberBadUrls. */
   addRemote(id: MemberId, urls: readonly string[]): void {
     const { identity, logger, raft } = this.context;
-    if (this.#isStopped || this.#peers.has(id) || this.#remotes.has(id)) return;
+    if (this.#isSuspended || this.#peers.has(id) || this.#remotes.has(id)) return;
     if (id === NO_MEMBER || id === identity.localId || raft.isRemoved(id)) return;
     if (this.#remotes.size >= REMOTES_MAX) return;
     const abort = newAbort();
@@ -192,7 +194,7 @@ export class PeerTransport {
 
   /** Sends Raft messages before returning, batching those to the same peer into one write. */
   send(messages: readonly Message[]): void {
-    if (this.#isStopped) return;
+    if (this.#isSuspended) return;
     const lastAppResp = lastIndexOfType(messages, MessageType.appResp);
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i];
@@ -262,13 +264,24 @@ export class PeerTransport {
     this.#peers.get(id)?.resume();
   }
 
+  get isSuspended(): boolean {
+    return this.#isSuspended;
+  }
+
+  /** A suspended transport drops its peers and refuses their Raft requests. */
+  setSuspended(isSuspended: boolean): void {
+    this.#isSuspended = isSuspended || this.#isStopped;
+    if (!isSuspended) return;
+    for (const peer of this.#peers.values()) peer.stop();
+    for (const id of [...this.#remotes.keys()]) this.#removeRemote(id);
+    this.#peers.clear();
+  }
+
   /** Flushes queued messages, ends all streams gracefully and closes all connections. */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    for (const peer of this.#peers.values()) peer.stop();
-    for (const id of [...this.#remotes.keys()]) this.#removeRemote(id);
-    this.#peers.clear();
+    this.setSuspended(true);
     this.renewals.stop();
     this.context.connector.close();
   }

@@ -12,7 +12,7 @@ import { headerProblem, headerText } from './peer-headers.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
 
-/** Checks versions and the cluster id. On a mismatch, responds with 412 and returns false. */
+/** Responds and returns false if the version or cluster ID is wrong, or Raft is suspended. */
 export function isCompatible(
   transport: PeerTransport,
   request: IncomingMessage,
@@ -21,9 +21,9 @@ export function isCompatible(
   const { identity, logger } = transport.context;
   response.setHeader('X-Etcd-Cluster-ID', formatId(identity.clusterId));
   const problem = headerProblem(identity, request.headers, logger);
-  if (problem === undefined) return true;
-  answerError(response, 412, problem);
-  return false;
+  if (problem !== undefined) answerError(response, 412, problem);
+  else if (transport.isSuspended) answerError(response, 503, 'member takes no part in raft');
+  return problem === undefined && !transport.isSuspended;
 }
 
 /** Records the sender's URLs for responses. */

@@ -1,4 +1,4 @@
-// Asks the peers of a damaged member for their state.
+// Asks a peer for its members and its status.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import { parseJson, readObject } from '../../../lib/base/json.ts';

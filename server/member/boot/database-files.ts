@@ -8,7 +8,7 @@ import { setTimeout } from '../../../lib/process/real-timers.ts';
 import { memoryVolumeBytes } from '../../host/memory-limit.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
-import { spareRoomBytes } from '../../node/space/plan-space.ts';
+import { keptLogBytesMax, spareRoomBytes } from '../../node/space/plan-space.ts';
 import { storeRoom } from '../../storage/disk-room.ts';
 import { LogSpill } from '../../storage/log-spill.ts';
 import { ReceivedDatabases } from '../../storage/received-databases.ts';
@@ -62,9 +62,15 @@ export function databaseFiles(
 export function openSpill(
   store: RocksBackend,
   directory: string,
+  quotaBytes: number,
   logger: Logger,
 ): LogSpill | undefined {
   if (memoryVolumeBytes(directory) > 0) return undefined;
-  const roomBytes = (): number => spareRoomBytes(storeRoom(store, diskSpaceSync(directory)));
+  // The file leaves half of the spare room to the store, whose writes it repeats.
+  const roomBytes = (): number =>
+    Math.min(
+      spareRoomBytes(storeRoom(store, diskSpaceSync(directory))),
+      keptLogBytesMax(quotaBytes, store.diskBytes()),
+    );
   return new LogSpill(`${directory}/tmp-spilled-log`, roomBytes, logger);
 }

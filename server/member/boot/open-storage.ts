@@ -8,12 +8,11 @@ import { must } from '../../../lib/base/assert.ts';
 import type { StoreCompression } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { isFullDisk, messageOf } from '../../../lib/base/message-of.ts';
-import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
-import { dataSpace, segmentBytesOn, storeRoom } from '../../storage/disk-room.ts';
+import { dataSpace, scratchBytes, segmentBytesOn } from '../../storage/disk-room.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
 import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
@@ -64,6 +63,7 @@ export interface StorageOptions {
   readonly threadCount?: number;
   /** A nearly full disk raises NOSPACE, so temporary files must not fill it. */
   readonly keepsReserve?: boolean;
+  readonly quotaBytes?: number;
   readonly compression?: StoreCompression;
   readonly wal: WalOptions;
   readonly snapMetrics?: SnapMetrics;
@@ -253,10 +253,8 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   await recordFormat(paths.rocks, logger);
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
   if (options.compression === 'auto') backend.watchCompression(options.wal.onFatal);
-  const spareBytes = async (): Promise<number> => {
-    const { freeBytes, reserveBytes } = storeRoom(backend, await diskSpaceOf(paths.snap));
-    return options.keepsReserve === true ? freeBytes - reserveBytes : freeBytes;
-  };
+  const spareBytes = (): Promise<number> =>
+    scratchBytes(paths.snap, options.keepsReserve === true ? backend : undefined);
   return {
     isTakenOver,
     finishTakeover: (log) => finishTakeover(paths.member, log),
@@ -265,7 +263,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
     databases: databaseFiles(backend, snapshots, logger, spareBytes),
     spareBytes,
     space: await dataSpace(backend, paths),
-    spill: openSpill(backend, paths.snap, logger),
+    spill: openSpill(backend, paths.snap, options.quotaBytes ?? -1, logger),
     backend,
     snapshots,
     position: readPosition(backend),

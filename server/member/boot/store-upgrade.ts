@@ -4,7 +4,7 @@
 import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { freeBytesOf } from '../../../lib/process/disk-space.ts';
-import { EXPORT_FREE_BYTES_MIN } from '../../storage/limits.ts';
+import { LOG_RESERVE_BYTES } from '../../storage/limits.ts';
 import { StoreFatalError } from '../../storage/rocks/errors.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 
@@ -17,7 +17,7 @@ export async function upgradeStore(
   if (!store.hasOldLayout) return;
   const sizeBytes = store.sizeInUseBytes();
   // The copy, its logs, and room for the member's own writes.
-  const neededBytes = sizeBytes + Math.min(sizeBytes, 2 * FLUSH_BYTES_MAX) + EXPORT_FREE_BYTES_MIN;
+  const neededBytes = sizeBytes + Math.min(sizeBytes, 2 * FLUSH_BYTES_MAX) + LOG_RESERVE_BYTES;
   try {
     if ((await freeBytes(store.liveGeneration.path)) < neededBytes) {
       throw new Error(`it needs ${neededBytes} bytes of free disk space`);

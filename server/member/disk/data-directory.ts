@@ -11,6 +11,7 @@ import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { takePasswordRequest } from '../../storage/password-request.ts';
 import { lockedError } from '../../storage/rocks/errors.ts';
 import { isStoreLocked } from '../../storage/rocks/generations/generation-directory.ts';
+import { keptFreeBytes } from '../../storage/rocks/room-check.ts';
 import {
   type Replacement,
   reviewStore,
@@ -38,7 +39,7 @@ export function openDataDirectory(config: ServerConfig): DataDirectory {
     readRecord: () => readRepairRecord(paths),
     writeRecord: (record) => writeRepairRecord(paths, record),
     takePasswordRequest: () => takePasswordRequest(paths),
-    freeBytes: () => freeBytesOf(paths.rocks),
+    freeBytes: async () => (await freeBytesOf(paths.rocks)) - keptFreeBytes(paths.rocks),
     refuseIfLocked: async () => {
       if ((await isStoreLocked(paths.rocks)) || (await isStoreLocked(staging)))
         throw lockedError(paths.dataDir);

@@ -47,6 +47,8 @@ export class DiskHealth implements DiskPort {
   checks: Scrubber | undefined = undefined;
   /** Set by space-duties.ts. */
   space: SpaceState = 'room';
+  /** The member's data differed from the quorum's at startup. Set by corruption-checks.ts. */
+  isDiverged = false;
   readonly #stalls: StallGuard;
   readonly #repair: RepairMachine;
   readonly #config: DiskConfig;
@@ -109,7 +111,7 @@ export class DiskHealth implements DiskPort {
 
   get fitness(): Fitness {
     if (this.#stalls.state !== 'healthy' || this.space === 'out') return 'unavailable';
-    if (this.isSuspect || this.#hasCorruptAlarm()) return 'damaged';
+    if (this.isSuspect || this.isDiverged || this.#hasCorruptAlarm()) return 'damaged';
     if (this.space === 'short') return 'short';
     return this.#stalls.isSlow ? 'slow' : 'fit';
   }

@@ -33,7 +33,7 @@ export interface DiskKeeperDeps {
   readonly onFatal: (error: unknown) => void;
 }
 
-type Member = Parts<'storage' | 'node' | 'snapshots' | 'raft' | 'membership' | 'disk'>;
+type Member = Parts<'storage' | 'node' | 'snapshots' | 'membership' | 'disk'>;
 
 /** This member, and the peer URLs of the others. */
 interface Identity {
@@ -128,16 +128,13 @@ export class DiskKeeper {
 
   #performOne(effect: RepairEffect): void {
     const { host, logger, beforeRestart, onFatal } = this.#deps;
-    const { raft, node } = this.#running?.member ?? {};
     if (effect.kind === 'log') logger[effect.level](effect.message, effect.fields);
     else if (effect.kind === 'record') this.#record(effect);
     else if (effect.kind === 'open') this.#onOpen();
     else if (effect.kind === 'review') this.#later(effect.delayMs, () => this.#review());
     else if (effect.kind === 'survey') this.#later(effect.delayMs, () => this.#survey());
     else if (effect.kind === 'copy') this.#later(0, () => this.#copy(effect.source.url));
-    else if (effect.kind === 'handOver') {
-      if (raft?.handOver(effect.to) === true) node?.wake();
-    } else if (effect.isUrgent) host.restart?.();
+    else if (effect.isUrgent) host.restart?.();
     else beforeRestart().then(host.restart).catch(onFatal);
   }
 

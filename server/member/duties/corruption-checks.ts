@@ -51,8 +51,6 @@ export class CorruptionChecks {
   /** Revision of the newest compaction that all members agreed on. */
   #checkedRevision = 0;
   #isBusy = false;
-  /** The member's data differed from the quorum's at startup. */
-  #isOutvoted = false;
 
   constructor(deps: CorruptionCheckDeps) {
     this.#deps = deps;
@@ -86,8 +84,8 @@ export class CorruptionChecks {
         throw new StartError(`${localId} found data inconsistency with peers`);
       }
       // The minority gets the leader's data. If that includes this member, it waits before serving.
-      this.#isOutvoted = !this.#isOfQuorum(own, peers);
-      if (this.#isOutvoted) {
+      this.#member.disk.isDiverged = !this.#isOfQuorum(own, peers);
+      if (this.#member.disk.isDiverged) {
         this.#logger.warn(
           'this member has diverged from the quorum; waiting for the leader to send its data',
         );
@@ -113,26 +111,20 @@ export class CorruptionChecks {
    * receive data, so it transfers leadership first.
    */
   whenRecovered(): Promise<void> {
-    if (!this.#isOutvoted) return Promise.resolve();
+    if (!this.#member.disk.isDiverged) return Promise.resolve();
     return new Promise((resolve) => {
       const look = async (): Promise<void> => {
         const own = await this.#ownHash(0);
         const peers = await this.#peerHashes(own.revision);
         if (this.#isOfQuorum(own, peers)) {
-          this.#isOutvoted = false;
+          this.#member.disk.isDiverged = false;
           cancel();
           this.#logger.info('this member has the data of the quorum again');
           resolve();
-        } else if (this.#member.node.isLeader) this.#handOver(peers);
+        }
       };
       const cancel = this.#repeat(RECOVERY_LOOK_MS, look);
     });
-  }
-
-  #handOver(peers: readonly PeerHash[]): void {
-    const { raft, node } = this.#member;
-    const ids = peers.filter(({ answer }) => answer !== undefined).map(({ id }) => id);
-    if (raft.handOver(ids)) node.wake();
   }
 
   #isOfQuorum(own: OwnHash, peers: readonly PeerHash[]): boolean {

@@ -4,48 +4,38 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
-import type { SurveyedPeers } from '../../cluster/damage-survey.ts';
-import { formatId, type Member as Peer } from '../../cluster/member.ts';
+import { formatId } from '../../cluster/member.ts';
+import { bytesAfter } from '../../node/space/backlog.ts';
+import { DISK_TIGHT_LEVEL } from '../../node/space/limits.ts';
 import {
   type AlarmStep,
   type Disks,
   diskLevel,
   levelOf,
+  type PeerSpace,
   planSpace,
   type SpaceFacts,
   type SpacePlan,
   type Spare,
-  spareRoomBytes,
 } from '../../node/space/plan-space.ts';
 import {
   HURRIED_SPACE_LEVEL,
   HURRIED_SPACE_LOOK_MS,
   IDLE_SPACE_LOOK_MS,
-  QUIET_STORE_BYTES,
-  QUIET_STORE_MS,
   SPACE_LOOK_MS,
   SPACE_RETRY_MS,
 } from '../parts/limits.ts';
-import type { Parts } from '../parts/member-parts.ts';
-import { PeerSpaces } from './peer-spaces.ts';
-
-type Member = Parts<
-  | 'host'
-  | 'config'
-  | 'storage'
-  | 'alarms'
-  | 'membership'
-  | 'raft'
-  | 'node'
-  | 'disk'
-  | 'store'
-  | 'snapshots'
-  | 'exports'
->;
+import type { MemberLinks } from '../parts/member-edges.ts';
+import type { MemberParts as Member } from '../parts/member-parts.ts';
+import type { PeerSurvey } from '../peers/peer-survey.ts';
+import type { HandOver } from './leadership-duties.ts';
 
 export interface SpaceHooks {
   readonly logger: Logger;
-  readonly peers: SurveyedPeers;
+  readonly survey: PeerSurvey;
+  readonly handOver: HandOver;
+  readonly links: MemberLinks;
+  readonly onRemoved: () => void;
   readonly onFatal: (error: unknown) => void;
 }
 
@@ -61,24 +51,21 @@ export function startSpaceDuties(member: Member, hooks: SpaceHooks): Cancel {
 class SpaceDuties {
   readonly #member: Member;
   readonly #hooks: SpaceHooks;
-  readonly #peers: PeerSpaces;
+  /** When the leader last said that it hears from a member. */
+  readonly #followsMs: Map<unknown, number> = new Map();
   #cancel: Cancel = nothing;
   #isStopped = false;
   #level = Infinity;
   #looked = { index: -1, atMs: Number.NEGATIVE_INFINITY };
-  /** The sizes of the store when it last changed by much. */
-  #changed = { inUseBytes: 0, garbageBytes: 0, atMs: 0 };
   #isReclaiming = false;
   #isProposing = false;
   /** When a step that is slow or disturbing may be taken again. */
-  readonly #nextMs = { reclaim: 0, handOver: 0, ask: 0, aside: 0 };
+  readonly #nextMs = { reclaim: 0, aside: 0 };
 
   constructor(member: Member, hooks: SpaceHooks) {
     this.#member = member;
     this.#hooks = hooks;
-    this.#peers = new PeerSpaces(hooks.peers, member.host.clock, member.config.electionTimeoutMs);
-    this.#changed.atMs = this.#nowMs;
-    this.#lookAfter(0);
+    this.#poll();
   }
 
   stop(): void {
@@ -90,39 +77,25 @@ class SpaceDuties {
     return this.#member.host.clock.monotonicMs();
   }
 
-  #lookAfter(delayMs: number): void {
-    if (this.#isStopped) return;
+  #poll(): void {
     const { host, node, disk } = this.#member;
-    this.#cancel = host.scheduler.after(delayMs, () => {
-      const isWritten = node.appliedIndex !== this.#looked.index;
-      const isDue = this.#nowMs - this.#looked.atMs >= IDLE_SPACE_LOOK_MS;
-      const isHurried = (): boolean => this.#level < HURRIED_SPACE_LEVEL;
-      if (!isWritten && !isDue && disk.space === 'room' && !node.applier.hasNoSpace) {
-        this.#lookAfter(isHurried() ? HURRIED_SPACE_LOOK_MS : SPACE_LOOK_MS);
-        return;
-      }
+    const next = (): void => {
+      const delayMs = this.#level < HURRIED_SPACE_LEVEL ? HURRIED_SPACE_LOOK_MS : SPACE_LOOK_MS;
+      if (!this.#isStopped) this.#cancel = host.scheduler.after(delayMs, () => this.#poll());
+    };
+    const isWritten = node.appliedIndex !== this.#looked.index;
+    const isDue = this.#nowMs - this.#looked.atMs >= IDLE_SPACE_LOOK_MS;
+    if (isWritten || isDue || disk.space !== 'room' || node.applier.hasNoSpace) {
       this.#looked = { index: node.appliedIndex, atMs: this.#nowMs };
-      this.#look(isWritten).then(
-        () => this.#lookAfter(isHurried() ? HURRIED_SPACE_LOOK_MS : SPACE_LOOK_MS),
-        this.#hooks.onFatal,
-      );
-    });
+      this.#look(isWritten).then(next, this.#hooks.onFatal);
+    } else next();
   }
 
   async #look(isWritten: boolean): Promise<void> {
-    const { space } = this.#member.storage;
-    let disks: Disks = { store: NO_DISK, log: NO_DISK };
-    let spareBytes = NO_SPARES;
-    try {
-      disks = (await space?.disks()) ?? disks;
-      if (Object.values(disks).some((one) => spareRoomBytes(one) < 0)) {
-        spareBytes = await this.#spareBytes();
-      }
-    } catch {
-      // A disk that cannot be asked is the stall guard's business.
-      return;
-    }
-    if (this.#isStopped) return;
+    // A disk that cannot be asked is the stall guard's business.
+    const measured = await this.#measure().catch(() => undefined);
+    if (measured === undefined || this.#isStopped) return;
+    const { disks, spareBytes } = measured;
     this.#level = levelOf(disks);
     const facts = this.#facts(disks, spareBytes);
     const plan = planSpace(facts);
@@ -130,45 +103,36 @@ class SpaceDuties {
     if (plan.reclaims) this.#reclaim(facts.garbageBytes);
     this.#member.node.screen.isPaced = plan.paces;
     this.#enter(plan, disks);
-    this.#handOver(plan.successors);
     if (plan.alarm !== undefined) this.#alarm(plan.alarm, disks);
-    const mayClear = facts.isGuarded && facts.role === 'leader' && facts.alarmedIds.length > 0;
-    if (plan.state === 'room' && !mayClear) this.#peers.forget();
-    else if (this.#takeTurn('ask', SPACE_LOOK_MS)) this.#peers.ask(this.#others());
   }
 
-  async #spareBytes(): Promise<Record<Spare, number>> {
+  async #measure(): Promise<Pick<SpaceFacts, 'disks' | 'spareBytes'>> {
     const { storage, config, exports } = this.#member;
+    const disks = (await storage.space?.disks()) ?? { store: NO_DISK, log: NO_DISK };
+    if (levelOf(disks) >= DISK_TIGHT_LEVEL) return { disks, spareBytes: NO_SPARES };
     // With --max-wals=0 the user keeps the whole log.
     const { spare = 0, kept = 0 } = config.maxWalFiles === 0 ? {} : storage.wal.oldBytes;
-    return {
-      log: spare,
-      archive: kept,
-      held: (storage.spill?.sizeBytes ?? 0) + ((await exports.heldBytes?.()) ?? 0),
-      aside: (await storage.space?.asideBytes()) ?? 0,
-    };
+    const held = (storage.spill?.sizeBytes ?? 0) + ((await exports.heldBytes?.()) ?? 0);
+    const aside = (await storage.space?.asideBytes()) ?? 0;
+    return { disks, spareBytes: { log: spare, archive: kept, held, aside } };
   }
 
   #facts(disks: Disks, spareBytes: SpaceFacts['spareBytes']): SpaceFacts {
-    const { config, storage, alarms, membership, raft, node, disk, store } = this.#member;
+    const { config, storage, alarms, membership, node, disk, store, exports } = this.#member;
     const inUseBytes = storage.backend.sizeInUseBytes();
-    const garbageBytes = storage.backend.garbage?.sizeBytes ?? 0;
-    const changedBytes =
-      Math.abs(inUseBytes - this.#changed.inUseBytes) + garbageBytes - this.#changed.garbageBytes;
-    if (Math.abs(changedBytes) > QUIET_STORE_BYTES) {
-      this.#changed = { inUseBytes, garbageBytes, atMs: this.#nowMs };
-    }
     const unblocked = store.pendingCompaction === undefined ? 'idle' : 'waiting';
     // RocksDB stops writing once a compaction has read a damaged table.
     const isBlocked = disk.isSuspect || this.#nowMs < this.#nextMs.reclaim;
+    const isGuarded = config.quotaMode === 'in-use';
+    const isUnwell = this.#level < 1 || disk.space !== 'room' || node.applier.hasNoSpace;
     return {
-      isGuarded: config.quotaMode === 'in-use',
+      isGuarded,
       disks,
       spareBytes,
-      garbageBytes,
+      garbageBytes: storage.backend.garbage?.sizeBytes ?? 0,
       reclaimNeedsBytes: () => storage.backend.garbage?.neededBytes ?? 0,
       reclaiming: this.#isReclaiming ? 'running' : isBlocked ? 'blocked' : unblocked,
-      isQuiet: this.#nowMs - this.#changed.atMs >= QUIET_STORE_MS,
+      isSending: exports.isReading === true || (storage.spill?.sizeBytes ?? 0) > 0,
       inUseBytes,
       storeBytes: Math.min(inUseBytes, storage.files?.backend.diskBytes() ?? Infinity),
       quotaBytes: config.quotaBackendBytes,
@@ -176,20 +140,35 @@ class SpaceDuties {
       role: node.isLeader ? 'leader' : membership.isLocalLearner() ? 'learner' : 'voter',
       state: disk.space,
       alarmedIds: alarms.list(AlarmType.nospace).map(({ memberId }) => memberId),
-      peers: this.#others().map((peer) => this.#peers.of(peer)),
-      leader: this.#peers.leader(raft.lastIndex),
+      ...this.#peerFacts(isGuarded && isUnwell ? this.#hooks.survey : () => 'unknown'),
     };
   }
 
-  #others(): Peer[] {
-    const { membership } = this.#member;
-    return membership.members().filter(({ id }) => id !== membership.localId);
-  }
-
-  #takeTurn(step: 'handOver' | 'ask' | 'aside', restMs: number): boolean {
-    if (this.#nowMs < this.#nextMs[step]) return false;
-    this.#nextMs[step] = this.#nowMs + restMs;
-    return true;
+  #peerFacts(survey: PeerSurvey): Pick<SpaceFacts, 'peers' | 'source'> {
+    const { config, membership, raft, disk } = this.#member;
+    const others = membership.members().filter(({ id }) => id !== membership.localId);
+    const [newest] = others
+      .map(({ id }) => survey(id))
+      .filter((answer) => typeof answer !== 'string')
+      .filter(({ backlog }) => backlog.length > 0)
+      .sort((a, b) => +b.isLeader - +a.isLeader || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0));
+    const { followerIds = [], memberIds = [], appliedIndex = 0, storeBytes = 0 } = newest ?? {};
+    for (const id of followerIds) this.#followsMs.set(id, this.#nowMs);
+    // Without Raft connections, only the leader's list can tell this member of its removal.
+    const isListed = (id: bigint): boolean => memberIds.includes(formatId(id));
+    const isLeftOut = others.some(({ id }) => isListed(id)) && !isListed(membership.localId);
+    if (disk.space === 'out' && isLeftOut && appliedIndex > raft.committed) this.#hooks.onRemoved();
+    const stateOf = (id: bigint): PeerSpace['state'] => {
+      const answer = survey(id);
+      const silentMs = this.#nowMs - (this.#followsMs.get(formatId(id)) ?? -Infinity);
+      // Only the link to that member is down. If it is short too, it will say so itself.
+      if (answer === 'absent' && silentMs < config.electionTimeoutMs) return 'room';
+      if (typeof answer === 'string') return answer;
+      return answer.isHealthy === false && answer.space === 'room' ? 'absent' : answer.space;
+    };
+    const peers = others.map(({ id, isLearner }) => ({ id, isLearner, state: stateOf(id) }));
+    const catchUpBytes = bytesAfter(newest?.backlog ?? [], raft.lastIndex) ?? storeBytes;
+    return { peers, source: newest && { storeBytes, catchUpBytes } };
   }
 
   #drop(spare: Spare, sizeBytes: number, isWritten: boolean): void {
@@ -206,7 +185,8 @@ class SpaceDuties {
       logger.warn('the disk is filling; ending snapshot transfers', { 'held-bytes': sizeBytes });
       storage.spill?.clear();
       exports.yieldSpace?.();
-    } else if (this.#takeTurn('aside', SPACE_RETRY_MS)) {
+    } else if (this.#nowMs >= this.#nextMs.aside) {
+      this.#nextMs.aside = this.#nowMs + SPACE_RETRY_MS;
       logger.warn('the disk is filling; deleting files that were set aside', { bytes: sizeBytes });
       storage.space?.dropAside().catch((error: unknown) => {
         logger.warn('failed to delete files that were set aside', { error });
@@ -230,43 +210,29 @@ class SpaceDuties {
   }
 
   #enter({ state }: SpacePlan, disks: Disks): void {
-    const { disk, node } = this.#member;
-    const { logger } = this.#hooks;
+    const { disk, node, raft } = this.#member;
+    const { logger, links, handOver } = this.#hooks;
     const before = disk.space;
-    disk.space = state;
     if (state === before) return;
+    // The transfer needs the connections until the next poll.
+    if (state === 'out' && raft.leadingTerm !== 0 && handOver.start('leaving') !== undefined)
+      return;
+    disk.space = state;
+    links.setSuspended(state === 'out');
+    if (state === 'out') node.stalls.failRequests();
+    const fields = fieldsOf(disks);
     if (state === 'room') logger.info('the disk has room again');
-    else if (before === 'out') logger.warn('the disk is nearly full; rejoining', fieldsOf(disks));
-    else if (state === 'short') logger.warn('the disk is nearly full', fieldsOf(disks));
-    else {
-      logger.error(
-        'the disk is nearly full; the cluster continues without this member',
-        fieldsOf(disks),
-      );
-      node.stalls.failRequests();
-    }
+    else if (before === 'out') logger.warn('the disk is nearly full; rejoining', fields);
+    else if (state === 'short') logger.warn('the disk is nearly full', fields);
+    else logger.error('the disk is nearly full; the cluster continues without this member', fields);
   }
 
-  #handOver(successors: readonly bigint[]): void {
-    const { raft, node } = this.#member;
-    if (successors.length === 0 || raft.leadingTerm === 0) return;
-    const { members, committed } = raft.status();
-    const ready = members.filter(({ id, match }) => successors.includes(id) && match >= committed);
-    const next = raft.successorAmong(ready.map(({ id }) => id));
-    if (next === undefined || !this.#takeTurn('handOver', SPACE_RETRY_MS)) return;
-    this.#hooks.logger.warn('handing over leadership because the disk is nearly full', {
-      'transferee-member-id': formatId(next),
-    });
-    raft.transferLeadership(next);
-    node.wake();
-  }
-
-  #alarm(step: AlarmStep, disks: Disks): void {
+  #alarm(step: NonNullable<AlarmStep>, disks: Disks): void {
     const { logger } = this.#hooks;
     if (step.kind === 'clear') {
       if (!this.#propose(AlarmAction.deactivate, step.memberId)) return;
       logger.info('there is room again; clearing alarm', { 'member-id': formatId(step.memberId) });
-    } else if (this.#propose(AlarmAction.activate, this.#member.membership.localId)) {
+    } else if (this.#propose(AlarmAction.activate, step.memberId)) {
       logger.warn('the disk is nearly full; raising alarm', fieldsOf(disks));
     }
   }

@@ -32,6 +32,8 @@ export interface IndexKeeperDeps {
     Partial<Pick<RocksBackend, 'openReadCount'>>;
   /** The lease of a key, 0n for none. */
   readonly leaseOf: LeaseOf;
+  /** Whether a checkpoint fits the disk beside the reserve. */
+  readonly hasRoom?: () => Promise<boolean>;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly logger: Logger;
@@ -170,6 +172,7 @@ export class IndexKeeper {
     const startMs = clock.monotonicMs();
     const changes = this.#changes();
     const job = store.beginCheckpoint(leaseOf);
+    if ((await this.#deps.hasRoom?.()) === false) return 0;
     const file = job && (await backend.beginCheckpoint());
     if (job === undefined || file === undefined) return 0;
     let busyMs = 0;

@@ -164,12 +164,18 @@ export const HURRIED_SPACE_LEVEL = 2.5;
 /** Without writes, only other programs fill the disk. */
 export const IDLE_SPACE_LOOK_MS = 1000;
 
-/** A failed removal of deleted records or handover disturbs others if it is repeated at once. */
+/** A failed removal of deleted records disturbs others if it is repeated at once. */
 export const SPACE_RETRY_MS = 5000;
 
-/** At a lower rate of change, RocksDB takes minutes to fill a table and to begin a compaction. */
-export const QUIET_STORE_BYTES: number = 2 * 1024 * 1024;
-export const QUIET_STORE_MS = 10_000;
+/** How often an unwell member asks a peer for its status, and how long an answer stays valid. */
+export const SURVEY_POLL_MS = 200;
+export const SURVEY_KEPT_MS = 500;
+
+/** A follower at most this far behind can catch up before a transfer times out. */
+export const CURRENT_HEARTBEATS = 5;
+
+/** A stopping leader waits this long for its peers' status: a TLS handshake between regions. */
+export const HAND_OVER_SURVEY_MS = 300;
 
 /** The indexes grow by a few megabytes in this time at most, except by a snapshot. */
 export const MEMORY_LOOK_MS = 2000;

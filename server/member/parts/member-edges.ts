@@ -53,6 +53,8 @@ export interface MemberLinks extends NetworkHooks {
   readonly leader: LeaderLeases;
   /** With the real port in place of a port 0; empty until they are open. */
   readonly urls: { readonly client: readonly string[]; readonly peer: readonly string[] };
+  /** Closes or reopens all Raft connections. Peers take a suspended member for down. */
+  setSuspended(isSuspended: boolean): void;
   activePeers(): number;
   askHash(peer: Member, revision: number): Promise<PeerHashKv>;
   openPeers(): Promise<void>;

@@ -78,7 +78,9 @@ export interface StorageFiles {
 }
 
 export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'> &
-  Partial<Pick<SnapshotExports, 'files' | 'heldBytes' | 'yieldSpace'>>;
+  Partial<
+    Pick<SnapshotExports, 'files' | 'heldBytes' | 'yieldSpace' | 'isReading' | 'wouldRewriteEndOne'>
+  >;
 
 /** Sends and receives the store as a bbolt database. `index` is the raft snapshot's. */
 export interface Databases {

@@ -1,48 +1,8 @@
-// How a member leaves its place: the leadership transfer of a leader that stops, and the wait of a
-// member that was removed.
+// The wait of a member that was removed, before it stops.
 
-import type { Logger } from '../../../lib/base/logger.ts';
 import { wait } from '../../../lib/process/scheduler.ts';
-import {
-  HAND_OVER_MS,
-  HAND_OVER_POLL_MS,
-  REMOVED_GRACE_MS,
-  REMOVED_LEADER_MS_MAX,
-  REMOVED_LOOK_MS,
-} from '../parts/limits.ts';
+import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_LOOK_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
-
-/**
- * Transfers leadership so that writes do not pause for an election timeout. Among equal voters, the
- * oldest connection wins. Resolves on success, if there is no candidate, or after HAND_OVER_MS.
- */
-export async function handOver(
-  { node, raft, membership, host }: Parts<'node' | 'raft' | 'membership' | 'host'>,
-  activeSinceMs: (id: bigint) => number | undefined,
-  logger: Logger,
-): Promise<void> {
-  if (!node.isLeader) return;
-  const connected = membership
-    .voters()
-    .map(({ id }) => id)
-    .filter((id) => activeSinceMs(id) !== undefined)
-    .sort((a, b) => (activeSinceMs(a) ?? 0) - (activeSinceMs(b) ?? 0));
-  const target = raft.successorAmong(connected);
-  if (target === undefined) return;
-  logger.info('leadership transfer starting', {
-    'current-leader-member-id': membership.localId.toString(16),
-    'transferee-member-id': target.toString(16),
-  });
-  raft.transferLeadership(target);
-  node.wake();
-  const deadlineMs = host.clock.monotonicMs() + HAND_OVER_MS;
-  while (node.leader !== target && host.clock.monotonicMs() < deadlineMs) {
-    await wait(host.scheduler, HAND_OVER_POLL_MS);
-  }
-  logger.info('leadership transfer finished', {
-    'new-leader-member-id': node.leader.toString(16),
-  });
-}
 
 /**
  * A removed member cannot serve its clients, so it stops once a remaining member has rejected it,

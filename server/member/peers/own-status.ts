@@ -1,15 +1,15 @@
 // What a member tells its peers and consoles about itself: while it runs, and during a repair.
 
 import { createServer, type Server } from 'node:http';
-import type { Fitness, MemberReport } from '../../../lib/base/member-report.ts';
+import type { MemberReport } from '../../../lib/base/member-report.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { formatId } from '../../cluster/member.ts';
+import type { PublishedStatus } from '../../cluster/member-status.ts';
 import { REPORTED_TEXT_LENGTH_MAX } from '../../cluster/transport/limits.ts';
 import { STATUS_PATH } from '../../cluster/transport/member-routes.ts';
 import type { PeerNodePort } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
-import { type Backlog, backlogOf } from '../../node/space/backlog.ts';
-import type { SpaceState } from '../../node/space/plan-space.ts';
+import { backlogOf } from '../../node/space/backlog.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
@@ -19,18 +19,16 @@ export type Reporting = Parts<
 
 const short = (text: string): string => text.slice(0, REPORTED_TEXT_LENGTH_MAX);
 
-/** For duties/peer-spaces.ts. */
-interface SpaceStatus {
-  readonly fitness: Fitness;
-  readonly space: SpaceState;
-  /** On the leader, the members that it hears from, in hexadecimal. */
-  readonly followerIds: readonly string[];
-  readonly backlog: Backlog;
-}
+type Surveyed = Pick<
+  PublishedStatus,
+  'fitness' | 'space' | 'backlog' | 'memberIds' | 'followerIds'
+>;
 
-export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> & SpaceStatus {
+export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> & Surveyed {
   const { config, storage, alarms, raft, node, disk, archive } = member;
   const { stalledMs, damage, advice, lastRepairMs } = disk.status();
+  // Only a leader lists members here. Its followers are those that it has heard from lately.
+  const { members } = raft.status();
   return {
     appliedIndex: node.appliedIndex,
     sizeBytes: storage.backend.sizeBytes(),
@@ -43,10 +41,9 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
     isLeader: node.isLeader,
     fitness: disk.fitness,
     space: disk.space,
-    backlog: node.isLeader ? backlogOf(storage.log) : [],
-    followerIds: raft
-      .status()
-      .members.flatMap(({ id, recentActive }) => (recentActive ? formatId(id) : [])),
+    backlog: backlogOf(storage.log),
+    memberIds: members.map(({ id }) => formatId(id)),
+    followerIds: members.flatMap(({ id, recentActive }) => (recentActive ? formatId(id) : [])),
     report: {
       stalledMs,
       damage: short(damage),

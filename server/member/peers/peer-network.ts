@@ -28,6 +28,7 @@ export interface PeerNetwork {
   onChanged(outcome: ConfChangeOutcome): void;
   /** A snapshot was installed, so any member may have changed. */
   onRestored(): void;
+  setSuspended(isSuspended: boolean): void;
 }
 
 export function createPeerNetwork(
@@ -64,10 +65,10 @@ export function createPeerNetwork(
     timing: { streamSilenceMs, linkHeartbeatMs: streamSilenceMs / 3 },
   });
   const addAll = (): void => {
-    for (const { id, peerUrls } of membership.members()) transport.addPeer(id, peerUrls);
+    for (const { id, peerUrls } of [...membership.members(), ...storage.others])
+      if (!membership.isRemoved(id)) transport.addPeer(id, peerUrls);
   };
   addAll();
-  for (const { id, peerUrls } of storage.others) transport.addPeer(id, peerUrls);
   return {
     transport,
     peerClient: {
@@ -77,6 +78,10 @@ export function createPeerNetwork(
     server: createPeerServer({ transport, node }),
     serveRenewals: (socket, first, giveBack) => maybeServeRenewals(node, socket, first, giveBack),
     onChanged: (outcome) => changePeers(transport, outcome, nodeId),
+    setSuspended: (isSuspended) => {
+      transport.setSuspended(isSuspended);
+      addAll();
+    },
     onRestored: () => {
       for (const id of membership.removedIds()) if (transport.hasPeer(id)) transport.removePeer(id);
       for (const { id, peerUrls } of membership.members()) transport.updatePeer(id, peerUrls);

@@ -6,7 +6,7 @@ import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { DISK_NEARLY_FULL } from '../../../lib/base/member-report.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
-import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { PROCESS_SCHEDULER, wait } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { requestDowngrade } from '../../node/downgrade.ts';
@@ -15,6 +15,7 @@ import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';
 import { hashStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { SnapshotBytes } from '../../storage/snapshot-export.ts';
+import { SPACE_LOOK_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 type Member = Parts<
@@ -88,7 +89,7 @@ export function createMaintenancePort(
 }
 
 function defragment(
-  { storage, metrics, node }: Member,
+  { storage, metrics, node, exports }: Member,
   logger: Logger,
   done: (error?: unknown) => void,
 ): void {
@@ -98,9 +99,13 @@ function defragment(
   // etcd locks its backend meanwhile: all requests wait, and its tests count on it.
   FAILPOINTS.defragBeforeCopy.hit();
   // A compaction is acknowledged before it has deleted its records.
-  const isDone = new Promise<void>((resolve) => node.background.waitCompactions(resolve)).then(() =>
-    storage.backend.defragment(),
-  );
+  const compacted = new Promise<void>((resolve) => node.background.waitCompactions(resolve));
+  const isDone = compacted.then(async () => {
+    // etcd: a defragmentation waits for every running snapshot.
+    if (await exports.wouldRewriteEndOne?.()) logger.info('defragmentation waits for a snapshot');
+    while (await exports.wouldRewriteEndOne?.()) await wait(PROCESS_SCHEDULER, SPACE_LOOK_MS);
+    await storage.backend.defragment();
+  });
   settle(isDone, (error) => {
     metrics.defragsInflight.set(0);
     metrics.defragSeconds.observe((performance.now() - startMs) / 1000);

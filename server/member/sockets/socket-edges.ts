@@ -12,7 +12,7 @@ import type { Listeners, ListenOptions } from '../../listen/types.ts';
 import { createAsker } from '../boot/bootstrap.ts';
 import type { RepairPeers } from '../disk/disk-ports.ts';
 import { finishReplacement } from '../disk/finish-replacement.ts';
-import { notePriority } from '../duties/priority-duties.ts';
+import { notePriority } from '../duties/leadership-duties.ts';
 import { leaseTtlSecondsMin } from '../member.ts';
 import { CALLS_GRACE_MS, HASH_QUESTION_MS } from '../parts/limits.ts';
 import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from '../parts/member-edges.ts';
@@ -113,6 +113,7 @@ function connect(
       if (leader !== 0n) transport.renewals.abandon();
     },
     onChanged: network.onChanged,
+    setSuspended: network.setSuspended,
     onRestored: network.onRestored,
     activeSinceMs: (id) => transport.activeSince(id),
     activePeers: () => transport.activePeers(),

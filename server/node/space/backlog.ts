@@ -1,10 +1,10 @@
-// Tells a member that has stepped back how much the leader would send it, in a few numbers.
+// Tells a member that has stepped back how much a peer would send it, in a few numbers.
 
 import type { Entry } from '../../raft/types.ts';
 import { BACKLOG_BYTES_MIN } from './limits.ts';
 
 /** The size of the entries from an index on. Indexes descend, and sizes at least double. */
-export type Backlog = readonly (readonly [index: number, sizeBytes: number])[];
+type Backlog = readonly (readonly [index: number, sizeBytes: number])[];
 
 interface Log {
   readonly firstIndex: number;

@@ -1,21 +1,18 @@
-// The one decision about disk space and the NOSPACE alarm. As a disk fills, a member retreats in
-// this order, at these multiples of its reserve:
-//
-//   1.5   It drops what is only kept for convenience, and then removes deleted records.
-//   1     It is short of space: it says so, and hands over the leadership.
-//   0.5   It steps back: to Raft and to clients it is down, until it has room again.
-//
-// A member steps back only if the voters with room are a quorum. Otherwise it stays, and raises
-// NOSPACE. The last two steps and the clearing of alarms need --quota-mode in-use. A write that
+// The one decision about disk space and the NOSPACE alarm. A level is the free space in reserves.
+// Below 1.5 a member deletes optional files and deleted records. With --quota-mode in-use it also
+// has three states: `room`, `short` (it says so, and hands over the leadership) and `out` (it has
+// stepped back, and is down to Raft and to clients). `nextState` is their table. A write that
 // exceeds the quota raises the alarm in every mode (../no-space-alarm.ts).
 
+import { assert } from '../../../lib/base/assert.ts';
 import {
   DISK_CLEARED_LEVEL,
   DISK_LAST_LEVEL,
   DISK_OUT_LEVEL,
   DISK_TIGHT_LEVEL,
-  IDLE_GARBAGE_BYTES_MIN,
-  IDLE_GARBAGE_PART,
+  GAINED_FREE_FRACTION,
+  KEPT_LOG_BYTES_MAX,
+  KEPT_LOG_QUOTA_FRACTION,
   QUOTA_CLEARED_SHARE,
   SHORT_GARBAGE_PART,
   WORTHWHILE_RESERVE_PART,
@@ -36,12 +33,11 @@ export type Disks = Readonly<Record<'store' | 'log', DiskRoom>>;
  */
 export type Spare = 'log' | 'held' | 'aside' | 'archive';
 
-/** A member that is `short` still serves. One that is `out` has stepped back. */
 export type SpaceState = 'room' | 'short' | 'out';
 
 export interface PeerSpace {
   readonly id: bigint;
-  readonly isVoter: boolean;
+  readonly isLearner: boolean;
   /** `absent`: down or ill. `unknown`: it has been asked only just now. */
   readonly state: SpaceState | 'absent' | 'unknown';
 }
@@ -56,8 +52,8 @@ export interface SpaceFacts {
   reclaimNeedsBytes(): number;
   /** `waiting`: a compaction is still deleting. `blocked`: by damage, or by a recent failure. */
   readonly reclaiming: 'idle' | 'running' | 'waiting' | 'blocked';
-  /** Little has been written or deleted for a while, so RocksDB will not free space by itself. */
-  readonly isQuiet: boolean;
+  /** A backup or a join reads the tables, which would stay beside their replacements. */
+  readonly isSending: boolean;
   readonly inUseBytes: number;
   /** About what this member's store takes on the disk. */
   readonly storeBytes: number;
@@ -70,13 +66,11 @@ export interface SpaceFacts {
   /** The members that have raised NOSPACE. */
   readonly alarmedIds: readonly bigint[];
   readonly peers: readonly PeerSpace[];
-  /** The same for the leader's store, and what it would send this member now, if that is known. */
-  readonly leader: { readonly storeBytes: number; readonly catchUpBytes: number } | undefined;
+  /** The store of the most advanced peer, and the bytes that it would send this member. */
+  readonly source: { readonly storeBytes: number; readonly catchUpBytes: number } | undefined;
 }
 
-export type AlarmStep =
-  | { readonly kind: 'raise' }
-  | { readonly kind: 'clear'; readonly memberId: bigint };
+export type AlarmStep = { readonly kind: 'raise' | 'clear'; readonly memberId: bigint } | undefined;
 
 export interface SpacePlan {
   readonly drop: readonly Spare[];
@@ -84,59 +78,82 @@ export interface SpacePlan {
   /** Writers would use up the reserve before the removal ends, so they are slowed down. */
   readonly paces: boolean;
   readonly state: SpaceState;
-  /** The voters that should lead instead of this member. */
-  readonly successors: readonly bigint[];
-  readonly alarm: AlarmStep | undefined;
+  readonly alarm: AlarmStep;
 }
 
 export function planSpace(facts: SpaceFacts): SpacePlan {
+  const { disks, reclaiming, isGuarded } = facts;
   const drop = dropped(facts);
-  const isWorthIt = isWorthReclaiming(facts);
-  // Tables that a peer still reads would stay beside their replacements.
-  const reclaims = isWorthIt && facts.reclaiming === 'idle' && !drop.includes('held');
-  const retreat = { drop, reclaims, paces: false, successors: [] };
-  if (!facts.isGuarded) return { ...retreat, state: 'room', alarm: undefined };
-  const garbageBytes = isWorthIt || facts.reclaiming === 'running' ? facts.garbageBytes : 0;
-  const comingBytes = drop.reduce((sum, spare) => sum + facts.spareBytes[spare], garbageBytes);
-  if (!isShort(facts, comingBytes)) {
-    // Writes that resume during a removal would take the room that it needs, and be refused again.
-    const isMakingRoom = garbageBytes > 0 && facts.reclaiming !== 'blocked';
-    const waits =
-      isMakingRoom && spareRoomBytes(facts.disks.store) < 0 && !isQuorum(facts, ['room']);
-    const paces = isMakingRoom && diskLevel(facts.disks.store) < 1;
-    return { ...retreat, paces, state: 'room', alarm: cleared(facts, !waits) };
-  }
-  const level = levelOf(facts.disks);
-  if (facts.role === 'learner' || isQuorum(facts, ['room'])) {
-    const successors = facts.role === 'leader' ? voters(facts, ['room']) : [];
-    const state = !isAlarmed(facts) && mustStepBack(facts) ? 'out' : 'short';
-    return { ...retreat, state, successors, alarm: cleared(facts) };
-  }
-  if (isQuorum(facts, ['room', 'unknown'])) {
-    // After a restart, its backlog could fill the disk before the others have answered.
-    const waits = facts.role !== 'leader' && !isAlarmed(facts) && mustStepBack(facts);
-    return {
-      ...retreat,
-      state: waits || facts.state === 'out' ? 'out' : 'short',
-      alarm: undefined,
-    };
-  }
-  // Catching up would fill the disk, and reads and deletes go on without this member.
-  if (facts.state === 'out' && !canCatchUp(facts) && isQuorum(facts, ['room', 'short'])) {
-    return { ...retreat, state: 'out', alarm: undefined };
-  }
-  const alarm = isAlarmed(facts) ? cleared(facts, false) : level < 1 ? RAISE : undefined;
-  return { ...retreat, state: 'short', alarm };
+  const droppedBytes = drop.reduce((sum, spare) => sum + facts.spareBytes[spare], 0);
+  const isDue = reclaiming === 'running' || isWorthReclaiming(facts, droppedBytes);
+  const reclaims = isDue && reclaiming === 'idle';
+  if (!isGuarded) return { drop, reclaims, paces: false, state: 'room', alarm: undefined };
+  const state = nextState(facts, droppedBytes + (isDue ? facts.garbageBytes : 0));
+  const isMakingRoom = state === 'room' && isDue && reclaiming !== 'blocked';
+  const alarm = state === 'out' ? undefined : alarmStep(facts, state, isMakingRoom);
+  assert(state === 'room' || levelOf(disks) < DISK_CLEARED_LEVEL, 'a member with room retreats');
+  assert(alarm?.kind !== 'raise' || !isDispensable(facts), 'NOSPACE stops a quorum that has room');
+  return { drop, reclaims, paces: isMakingRoom && diskLevel(disks.store) < 1, state, alarm };
 }
 
-const RAISE: AlarmStep = { kind: 'raise' };
+/** The first row that applies decides. `comingBytes` are about to be freed. */
+function nextState(facts: SpaceFacts, comingBytes: number): SpaceState {
+  const { disks, source, role } = facts;
+  const level = levelOf(disks);
+  // Entries go to the log and to the store. Go etcd does not say how many there are.
+  const levelAfter = levelOf(disks, -2 * (source?.catchUpBytes ?? 0));
+  const canCatchUp = source !== undefined && levelAfter >= DISK_LAST_LEVEL;
+  // A member that has stepped back misses the deletions too, so it asks what they have left.
+  const shrinkBytes = facts.storeBytes - (source?.storeBytes ?? Infinity);
+  const wouldFit = diskLevel(disks.store, shrinkBytes) >= DISK_CLEARED_LEVEL;
+  // After a restart, a follower's backlog could fill the disk before the others have answered.
+  const isNeeded = !isDispensable(facts, role === 'leader' ? [] : ['unknown']);
+
+  if (level >= roomLevel(facts)) return 'room';
+  if (roomLevel(facts) === 1 && level >= DISK_OUT_LEVEL && levelOf(disks, comingBytes) >= 1)
+    return 'room';
+  if (facts.state === 'out') {
+    if (levelAfter < 0) return 'out';
+    if (level >= 1 || (canCatchUp && (wouldFit || isNeeded))) return 'short';
+    // So many have stepped back that no returning member would complete a quorum.
+    return source && !isDispensable(facts, ['short', 'absent', 'unknown']) ? 'short' : 'out';
+  }
+  if (level >= DISK_OUT_LEVEL) return 'short';
+  // NOSPACE does not stop entries that are already committed.
+  if (levelAfter < 0 && role !== 'leader') return 'out';
+  return isNeeded || isAlarmed(facts) || (wouldFit && level >= DISK_LAST_LEVEL) ? 'short' : 'out';
+}
+
+function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean): AlarmStep {
+  if (isDispensable(facts)) return cleared(facts, true);
+  // Writes that resume during a removal would take the room that it needs, and be refused again.
+  const waits = isMakingRoom && spareRoomBytes(facts.disks.store) < 0;
+  if (state === 'room') return cleared(facts, !waits);
+  if (isDispensable(facts, ['unknown'])) return undefined;
+  // The writes that still fit go on if a peer is merely absent, or the only other voter has room.
+  const voters = facts.peers.filter(({ isLearner }) => !isLearner);
+  const isPair = voters.length === 1 && voters[0]?.state !== 'short';
+  const raiseLevel = isPair || isDispensable(facts, ['unknown', 'absent']) ? DISK_OUT_LEVEL : 1;
+  const level = levelOf(facts.disks);
+  if (level < raiseLevel && !isAlarmed(facts)) return { kind: 'raise', memberId: facts.localId };
+  return cleared(facts, level >= raiseLevel + DISK_CLEARED_LEVEL - 1);
+}
+
+/**
+ * How much log may be kept for an archive and for peers together: the part of the quota that the
+ * store leaves. Free space is no bound, since it shows neither a sizeLimit nor other Pods' needs.
+ */
+export function keptLogBytesMax(quotaBytes: number, storeBytes: number): number {
+  const leftBytes = Math.max(quotaBytes - storeBytes, KEPT_LOG_QUOTA_FRACTION * quotaBytes);
+  return Math.min(KEPT_LOG_BYTES_MAX, quotaBytes < 0 ? Infinity : leftBytes);
+}
 
 /** The free space of the fuller disk, in multiples of its reserve. */
 export function levelOf({ store, log }: Disks, moreBytes: number = 0): number {
   return Math.min(diskLevel(store, moreBytes), diskLevel(log, moreBytes));
 }
 
-/** What may be kept for convenience without being dropped again. */
+/** Bytes that optional files may use before the member starts deleting them. */
 export function spareRoomBytes({ freeBytes, reserveBytes }: DiskRoom): number {
   return freeBytes - DISK_TIGHT_LEVEL * reserveBytes;
 }
@@ -145,60 +162,49 @@ export function diskLevel({ freeBytes, reserveBytes }: DiskRoom, moreBytes: numb
   return reserveBytes === 0 ? Infinity : (freeBytes + moreBytes) / reserveBytes;
 }
 
-/** In the order in which they would be missed, until enough is free. */
-function dropped({ disks, spareBytes }: SpaceFacts): Spare[] {
+/** The level from which the member has room. An alarm and its margin outlast a restart. */
+function roomLevel(facts: SpaceFacts): number {
+  if (!facts.isGuarded) return DISK_OUT_LEVEL;
+  return facts.state === 'room' && !isAlarmed(facts) ? 1 : DISK_CLEARED_LEVEL;
+}
+
+/** Chooses the files to delete, least valuable first, until enough space is free. */
+function dropped(facts: SpaceFacts): Spare[] {
+  const { disks, spareBytes } = facts;
+  // A failed backup or a gap in the archive is worse than a disk that is merely tight.
+  const levels: Partial<Record<Spare, number>> = {
+    held: roomLevel(facts),
+    archive: DISK_CLEARED_LEVEL,
+  };
   const freedBytes: Map<DiskRoom, number> = new Map();
-  return (['log', 'held', 'aside', 'archive'] as const).filter((spare) => {
+  return (['log', 'aside', 'held', 'archive'] as const).filter((spare) => {
     const disk = spare === 'log' || spare === 'archive' ? disks.log : disks.store;
     const freed = freedBytes.get(disk) ?? 0;
     const leastBytes = spare === 'log' ? 1 : WORTHWHILE_RESERVE_PART * disk.reserveBytes;
-    // A gap in the archive is worse than a disk that is merely tight.
-    const level = spare === 'archive' ? DISK_CLEARED_LEVEL : DISK_TIGHT_LEVEL;
-    if (diskLevel(disk, freed) >= level || spareBytes[spare] < leastBytes) return false;
+    if (spareBytes[spare] < leastBytes) return false;
     freedBytes.set(disk, freed + spareBytes[spare]);
-    return true;
+    return diskLevel(disk, freed) < (levels[spare] ?? DISK_TIGHT_LEVEL);
   });
 }
 
-/** A removal may rewrite the whole store, so it takes more garbage the less it is needed. */
-function isWorthReclaiming(facts: SpaceFacts): boolean {
+/** A removal may rewrite the whole store, so its gain must be in proportion, or end a shortage. */
+function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
+  const { garbageBytes, inUseBytes, isGuarded, state } = facts;
   const { store } = facts.disks;
-  const fitsIn = (roomBytes: number): boolean => facts.reclaimNeedsBytes() <= roomBytes;
-  if (spareRoomBytes(store) >= 0) {
-    const leastBytes = Math.max(IDLE_GARBAGE_BYTES_MIN, IDLE_GARBAGE_PART * facts.inUseBytes);
-    const roomBytes = store.reserveBytes === 0 ? Infinity : store.freeBytes - store.reserveBytes;
-    return facts.isQuiet && facts.garbageBytes >= leastBytes && fitsIn(roomBytes);
-  }
-  const isUrgent = facts.state !== 'room' || diskLevel(store) < 1;
-  const part = isUrgent ? SHORT_GARBAGE_PART : WORTHWHILE_RESERVE_PART;
-  return facts.garbageBytes >= part * store.reserveBytes && fitsIn(store.freeBytes);
+  const { freeBytes, reserveBytes } = store;
+  if (facts.isSending || spareRoomBytes(store) >= 0) return false;
+  if (garbageBytes < SHORT_GARBAGE_PART * reserveBytes) return false;
+  const costBytes = Math.max(inUseBytes, WORTHWHILE_RESERVE_PART * reserveBytes);
+  const isInProportion = garbageBytes >= Math.min(costBytes, GAINED_FREE_FRACTION * freeBytes);
+  const missingBytes = roomLevel(facts) * reserveBytes - freeBytes - droppedBytes;
+  const endsShortage = isGuarded && missingBytes > 0 && garbageBytes >= missingBytes;
+  // A member that has stepped back deletes nothing more, so it rewrites its store once at most.
+  return (
+    (isInProportion || endsShortage || state === 'out') && facts.reclaimNeedsBytes() <= freeBytes
+  );
 }
 
-/** `comingBytes`: what the first steps of the retreat are about to free. */
-function isShort(facts: SpaceFacts, comingBytes: number): boolean {
-  const level = levelOf(facts.disks);
-  // The alarm outlasts a restart, and so the margin does.
-  if (facts.state !== 'room' || isAlarmed(facts)) return level < DISK_CLEARED_LEVEL;
-  return level < DISK_OUT_LEVEL || levelOf(facts.disks, comingBytes) < 1;
-}
-
-function mustStepBack(facts: SpaceFacts): boolean {
-  const { disks, state, storeBytes, leader } = facts;
-  const level = levelOf(disks);
-  // A member that has stepped back misses the deletions too, so it asks what they have left.
-  const shrinkBytes = storeBytes - (leader?.storeBytes ?? Infinity);
-  const wouldFit = diskLevel(disks.store, shrinkBytes) >= DISK_CLEARED_LEVEL;
-  if (state === 'out') return level < 1 && !(wouldFit && canCatchUp(facts));
-  return level < (wouldFit ? DISK_LAST_LEVEL : DISK_OUT_LEVEL);
-}
-
-/** Entries go to the log and to the store, and a snapshot may take half of the free space. */
-function canCatchUp({ disks, leader }: SpaceFacts): boolean {
-  const freeBytes = Math.min(disks.store.freeBytes, disks.log.freeBytes);
-  return levelOf(disks) >= DISK_LAST_LEVEL && 2 * (leader?.catchUpBytes ?? Infinity) <= freeBytes;
-}
-
-function cleared(facts: SpaceFacts, mayClearOwn: boolean = true): AlarmStep | undefined {
+function cleared(facts: SpaceFacts, mayClearOwn: boolean): AlarmStep {
   const { alarmedIds, localId, quotaBytes, peers, role } = facts;
   if (quotaBytes >= 0 && facts.inUseBytes > QUOTA_CLEARED_SHARE * quotaBytes) return undefined;
   // Such a member cannot clear its alarm, and raises it again if it returns without room.
@@ -214,14 +220,9 @@ function isAlarmed({ alarmedIds, localId }: SpaceFacts): boolean {
   return alarmedIds.includes(localId);
 }
 
-function voters({ peers }: SpaceFacts, states: readonly PeerSpace['state'][]): bigint[] {
-  return peers
-    .filter(({ isVoter, state }) => isVoter && states.includes(state))
-    .map(({ id }) => id);
-}
-
-/** Whether the other voters in those states are a quorum without this one. */
-function isQuorum(facts: SpaceFacts, states: readonly PeerSpace['state'][]): boolean {
-  const voterCount = 1 + facts.peers.filter(({ isVoter }) => isVoter).length;
-  return 2 * voters(facts, states).length > voterCount;
+/** Whether the other voters that have room, or one of these states, are a quorum by themselves. */
+function isDispensable({ peers, role }: SpaceFacts, states: PeerSpace['state'][] = []): boolean {
+  const voters = peers.filter(({ isLearner }) => !isLearner);
+  const counted = voters.filter(({ state }) => state === 'room' || states.includes(state));
+  return role === 'learner' || 2 * counted.length > voters.length + 1;
 }

@@ -101,12 +101,6 @@ export const THREAD_PRIORITY = 5;
 export const CHECKPOINT_FILE = 'index.image';
 
 /**
- * Free space required to start a checkpoint. Ten million keys may use half of it, and a full disk
- * is fatal for the log.
- */
-export const CHECKPOINT_FREE_BYTES_MIN: number = 512 * 1024 * 1024;
-
-/**
  * How long a checkpoint waits for staged writes to commit, and its polling interval. A member
  * commits ten times a second, or sooner on demand.
  */
@@ -171,12 +165,6 @@ export const MANIFEST_EDIT_BYTES_MAX: number = 64 * 1024 * 1024;
  * be inspected.
  */
 export const ASIDE_COUNT_MAX = 3;
-
-/** A defragmentation leaves this much of the disk free: one segment of the write-ahead log. */
-export const COPY_FREE_BYTES_MIN: number = 64 * 1024 * 1024;
-
-/** The same on a small disk, whose segments are smaller. */
-export const FREE_DISK_PART: number = 1 / 32;
 
 /** Blocks in one call of RocksDB, which looks up 32 keys at a time itself. */
 export const READ_BLOCKS_MAX = 32;

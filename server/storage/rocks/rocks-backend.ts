@@ -448,13 +448,12 @@ export class RocksBackend implements Backend {
 
   /**
    * Starts an index checkpoint, one at a time. The previous one remains until this is published.
-   * Returns undefined during a replacement or on a nearly full disk. Propagates I/O errors.
+   * Returns undefined during a replacement. Propagates I/O errors.
    */
   async beginCheckpoint(): Promise<PendingCheckpoint | undefined> {
     const generation = this.#live;
     if (this.replacer.isChanging) return undefined;
     const file = await CheckpointFile.begin(generation.path);
-    if (file === undefined) return undefined;
     return {
       get sizeBytes() {
         return file.sizeBytes;

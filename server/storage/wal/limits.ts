@@ -70,6 +70,3 @@ export const LOOP_SYNC_MS_MAX: number = 2;
  * On a slower disk, one in this many lone fsyncs still runs on the loop, to measure the disk again.
  */
 export const LOOP_SYNC_PROBE_EVERY: number = 256;
-
-/** For an archive that lags: twenty minutes of 500 Pods a second, or days of a usual cluster. */
-export const KEPT_LOG_BYTES_MAX: number = 8 * 1024 * 1024 * 1024;

@@ -16,7 +16,6 @@ import {
   AVERAGED_WRITES,
   BULK_WRITE_BYTES,
   FILL_LEAD_BYTES,
-  KEPT_LOG_BYTES_MAX,
   SEGMENT_SIZE_BYTES,
   SLOW_SYNC_MS,
   WRITE_BYTES_MAX,
@@ -285,7 +284,7 @@ export class Wal {
     return this.#segments.retire(count);
   }
 
-  /** From now on `purge` spares the entries from that index on, up to KEPT_LOG_BYTES_MAX. */
+  /** From now on `purge` spares the entries from that index on, up to its `keptBytesMax`. */
   keepFrom(index: () => number): void {
     this.#segments.keptIndex = index;
   }
@@ -294,9 +293,9 @@ export class Wal {
    * Deletes released segments, oldest first, while there are more than `segmentCountMax`. 0 keeps
    * all.
    */
-  purge(segmentCountMax: number): void {
+  purge(segmentCountMax: number, keptBytesMax: number = Infinity): void {
     if (segmentCountMax <= 0) return;
-    this.#segments.purge(segmentCountMax, KEPT_LOG_BYTES_MAX / this.#segmentSizeBytes);
+    this.#segments.purge(segmentCountMax, keptBytesMax / this.#segmentSizeBytes);
   }
 
   /** About what the segments before the current one take: those for `keepFrom`, and the others. */

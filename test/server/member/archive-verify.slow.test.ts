@@ -91,8 +91,11 @@ it.each<[string, (record: string) => void]>([
 it.each<[string, Partial<ProcessVerifierDeps>]>([
   ['the memory limit is', { memoryLimitBytes: 1e8 }],
   ['the memory limit is', { memoryLimitBytes: 4e9, indexBytes: () => 4e9 }],
-  ['the disk has 2000000000 bytes', { freeBytes: async () => 2e9 }],
-  ['the disk has 5 bytes', { freeBytes: vi.fn().mockResolvedValueOnce(1e10).mockResolvedValue(5) }],
+  ['the disk has 1900000000 bytes', { freeBytes: async () => 1.9e9 }],
+  [
+    'the disk has 0 bytes',
+    { freeBytes: vi.fn().mockResolvedValueOnce(1e10).mockResolvedValue(-5) },
+  ],
   ['', { nodeArgs: ['--no-such-option'] }],
 ])('does not blame the base for a process that cannot run: %s', async (words, deps) => {
   const verdict = await verify(() => undefined, deps);

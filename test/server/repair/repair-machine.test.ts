@@ -42,11 +42,11 @@ it('votes until the others can spare it, and reviews its verdict meanwhile', () 
   const { machine, time } = started();
   machine.readFailed('EIO');
   expect(kinds(machine.reviewed(CORRUPT, 1))).toEqual(['record', 'survey']);
-  expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['handOver', 'survey']);
+  expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['survey']);
   time.nowMs += 1000;
-  expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['handOver', 'review']);
+  expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['review']);
   machine.reviewed(CORRUPT, 1);
-  expect(kinds(machine.surveyed(withPeers(2)))).toEqual(['handOver', 'record', 'restart']);
+  expect(kinds(machine.surveyed(withPeers(2)))).toEqual(['record', 'restart']);
 });
 
 it('gives a read error ten seconds to pass before it leaves for a repair', () => {

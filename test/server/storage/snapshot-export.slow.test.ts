@@ -9,7 +9,6 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,
-  EXPORT_FREE_BYTES_MIN,
   PEER_EXPORTS_MAX,
 } from '../../../server/storage/limits.ts';
 import type { RocksBackend } from '../../../server/storage/rocks/rocks-backend.ts';
@@ -163,7 +162,7 @@ describe('a disk', () => {
   const REFUSAL = 'etcdserver: not enough disk space for a snapshot';
 
   it('without room for the database and a reserve gets no export', async () => {
-    const enough = store.sizeInUseBytes() + EXPORT_FREE_BYTES_MIN;
+    const enough = store.sizeInUseBytes();
     freeBytes = [enough - 1];
     expect(await outcomeOf(exports.open('client'))).toBe(REFUSAL);
     expect(await outcomeOf(exports.open('peer'))).toBe(REFUSAL);
@@ -174,7 +173,7 @@ describe('a disk', () => {
 
   it('has room for those that are being made, too', async () => {
     holdExports();
-    freeBytes = [2 * store.sizeInUseBytes() + EXPORT_FREE_BYTES_MIN - 1];
+    freeBytes = [2 * store.sizeInUseBytes() - 1];
     const first = exports.open('client');
     const second = exports.open('client');
     expect(await outcomeOf(second)).toBe(REFUSAL);
@@ -187,7 +186,7 @@ describe('a disk', () => {
   it('that fills while an export is made is rid of it', async () => {
     holdExports();
     const opening = exports.open('client', () => expect.unreachable());
-    freeBytes = [Number.MAX_SAFE_INTEGER, EXPORT_FREE_BYTES_MIN, EXPORT_FREE_BYTES_MIN - 1];
+    freeBytes = [Number.MAX_SAFE_INTEGER, 0, -1];
     expect(await outcomeOf(opening)).toBe(REFUSAL);
     expect(files()).toEqual([]);
   });
@@ -195,7 +194,7 @@ describe('a disk', () => {
   it('that fills is rid of the newest export first', async () => {
     holdExports();
     const plenty = Number.MAX_SAFE_INTEGER;
-    freeBytes = [plenty, plenty, EXPORT_FREE_BYTES_MIN - 1, plenty];
+    freeBytes = [plenty, plenty, -1, plenty];
     const first = exports.open('client');
     expect(await outcomeOf(exports.open('peer'))).toBe(REFUSAL);
     store.commit();

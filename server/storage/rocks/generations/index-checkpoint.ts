@@ -14,9 +14,8 @@ import { type FileHandle, link, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
-import { freeBytesOf } from '../../../../lib/process/disk-space.ts';
 import { publishFile } from '../../../../lib/process/durable-files.ts';
-import { CHECKPOINT_FILE, CHECKPOINT_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from '../limits.ts';
+import { CHECKPOINT_FILE, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
 const MAGIC = utf8Bytes('etcd-ts index 2\n');
 const PIECE_HEAD_BYTES = 8;
@@ -34,9 +33,7 @@ export class CheckpointFile {
     this.#handle = handle;
   }
 
-  /** Returns undefined on a nearly full disk, to leave the space for data. */
-  static async begin(directory: string): Promise<CheckpointFile | undefined> {
-    if ((await freeBytesOf(directory)) < CHECKPOINT_FREE_BYTES_MIN) return undefined;
+  static async begin(directory: string): Promise<CheckpointFile> {
     const file = path.join(directory, CHECKPOINT_FILE);
     const checkpoint = new CheckpointFile(file, await open(temporaryOf(file), 'w', 0o600));
     try {

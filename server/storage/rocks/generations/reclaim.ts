@@ -6,7 +6,8 @@ import path from 'node:path';
 import { diskSpaceOf, diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { sleep } from '../../../../lib/process/real-timers.ts';
 import { GenerationBuildError } from '../errors.ts';
-import { COPY_FREE_BYTES_MIN, FREE_DISK_PART, RECLAIM_POLL_MS, STALE_WAIT_MS } from '../limits.ts';
+import { RECLAIM_POLL_MS, STALE_WAIT_MS } from '../limits.ts';
+import { keptFreeBytes } from '../room-check.ts';
 import type { Generation } from './generation.ts';
 
 /** Deleted records cannot be removed for lack of disk space. The store is unchanged. */
@@ -26,7 +27,7 @@ export function neededBytes(live: Generation, inUseBytes: number, how: 'copy' | 
     how === 'copy'
       ? liveShare * allBytes + Math.min(inUseBytes, 2 * flushBytes)
       : Math.max(state.memtableBytes(), liveShare * Math.min(allBytes, 2 * stepBytes));
-  return Math.ceil(writtenBytes) + keptBytes(live);
+  return Math.ceil(writtenBytes) + keptFreeBytes(live.path);
 }
 
 /** Throws NoRoomError. */
@@ -63,7 +64,7 @@ export async function reclaim(live: Generation, inUseBytes: number): Promise<str
 
 /** The estimate can be too low, and writers take room meanwhile. */
 async function guardRoom(live: Generation, ended: AbortController): Promise<void> {
-  const leastBytes = keptBytes(live);
+  const leastBytes = keptFreeBytes(live.path);
   let mostBytes = 0;
   while (!ended.signal.aborted) {
     void live.releaseSpace();
@@ -73,12 +74,6 @@ async function guardRoom(live: Generation, ended: AbortController): Promise<void
       ended.abort(new NoRoomError(mostBytes + live.stepBytes, mostBytes));
     } else await sleep(RECLAIM_POLL_MS);
   }
-}
-
-/** What the Raft log still needs. */
-function keptBytes(live: Generation): number {
-  const { totalBytes } = diskSpaceSync(live.path);
-  return Math.ceil(Math.min(COPY_FREE_BYTES_MIN, FREE_DISK_PART * totalBytes));
 }
 
 /** The tables, and the logs that are not empty. */

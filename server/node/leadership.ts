@@ -1,20 +1,29 @@
-// Moves leadership to the voter with the highest --leader-priority. That voter asks for it, since
-// only it knows its own health, and a Go leader grants the request too. Members that announce no
-// priority never ask, so a leader below their default hands over to them.
+// Starts every transfer of leadership that no client has asked for. An unwell leader hands over.
+// A voter with a higher --leader-priority asks for leadership, which a Go leader grants too.
+// Members that announce no priority never ask, so a leader below their default hands over to them.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import {
-  PRIORITY_BACKOFF_MS_MAX,
-  PRIORITY_BACKOFF_MS_MIN,
   PRIORITY_LOOKS_PER_RANK,
   PRIORITY_STEADY_LOOKS,
   PRIORITY_YIELD_MS,
+  TRANSFER_BACKOFF_MS,
 } from './limits.ts';
 import type { ReadListener } from './read-index.ts';
+import { type Candidate, chooseSuccessor, type TransferReason } from './successor.ts';
 
-export interface LeaderPriorityDeps {
+const MESSAGES: Readonly<Record<TransferReason, string>> = {
+  leaving: 'leadership transfer starting',
+  stalled: 'handing over leadership because the disk is stalled',
+  damaged: 'handing over leadership because the store is damaged',
+  short: 'handing over leadership because the disk is nearly full',
+  slow: 'handing over leadership because the disk is slow',
+  priority: 'moving leadership to a member of higher priority',
+};
+
+export interface LeadershipDeps {
   readonly memberId: bigint;
   readonly raft: RawNode;
   readonly clock: Clock;
@@ -22,12 +31,12 @@ export interface LeaderPriorityDeps {
   readonly readIndex: (listener: ReadListener) => void;
 }
 
-export class LeaderPriority {
-  readonly #deps: LeaderPriorityDeps;
+export class Leadership {
+  readonly #deps: LeadershipDeps;
   /** For each candidate, the consecutive looks of this term at which it was current. */
   #steadyLooks: Map<bigint, number> = new Map();
-  /** The last transfer to each member, and the wait before another. */
-  readonly #attempts: Map<bigint, { readonly atMs: number; readonly waitMs: number }> = new Map();
+  /** The last transfer for each reason and member, and the wait before another. */
+  readonly #attempts: Map<string, { readonly atMs: number; readonly waitMs: number }> = new Map();
   #term = 0;
   /** The last leader that this member knew of. */
   #leader = 0n;
@@ -36,7 +45,7 @@ export class LeaderPriority {
   #committed = 0;
   #read = { isAnswered: false };
 
-  constructor(deps: LeaderPriorityDeps) {
+  constructor(deps: LeadershipDeps) {
     this.#deps = deps;
   }
 
@@ -54,9 +63,22 @@ export class LeaderPriority {
     }
   }
 
-  /** To be called once per election timeout. `isFit`: this member could serve as the leader. */
-  look(isFit: boolean): void {
-    const { raft, clock, logger } = this.#deps;
+  /** Returns the successor, if a transfer has started. */
+  transfer(reason: TransferReason, candidates: readonly Candidate[]): bigint | undefined {
+    const { memberId, raft, logger } = this.#deps;
+    const id = chooseSuccessor(reason, candidates);
+    if (id === undefined) return undefined;
+    if (!this.#takeAttempt(reason, reason === 'priority' ? id : memberId)) return undefined;
+    logger[reason === 'priority' || reason === 'leaving' ? 'info' : 'warn'](MESSAGES[reason], {
+      'current-leader-member-id': raft.leader.toString(16),
+      'transferee-member-id': id.toString(16),
+    });
+    return raft.transferLeadership(id) ? id : undefined;
+  }
+
+  /** To be called once per election timeout. `isFit`: this member's fitness is the best. */
+  followPriority(isFit: boolean): void {
+    const { raft, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     if (raft.currentTerm !== this.#term) {
       this.#term = raft.currentTerm;
@@ -69,13 +91,8 @@ export class LeaderPriority {
     for (const [id, looks] of this.#steadyLooks) {
       // Better candidates go first, so that leadership moves once.
       if (looks < PRIORITY_STEADY_LOOKS + PRIORITY_LOOKS_PER_RANK * raft.rankOf(id)) continue;
-      if (!this.#takeAttempt(id)) continue;
-      logger.info('moving leadership to a member of higher priority', {
-        'current-leader-member-id': raft.leader.toString(16),
-        'transferee-member-id': id.toString(16),
-      });
-      raft.transferLeadership(id);
-      return;
+      const steady = { id, priority: raft.priorities.of(id), isCurrent: true, lagCount: 0 };
+      if (this.transfer('priority', [{ ...steady, fitness: 'fit' }]) !== undefined) return;
     }
   }
 
@@ -87,7 +104,7 @@ export class LeaderPriority {
     const { raft } = this.#deps;
     if (raft.role !== 'leader' || !this.#outranksLeader(id)) return true;
     // The request would cancel a transfer that is under way.
-    return raft.leadingTerm !== 0 && this.#takeAttempt(id);
+    return raft.leadingTerm !== 0 && this.#takeAttempt('priority', id);
   }
 
   /**
@@ -123,16 +140,14 @@ export class LeaderPriority {
     return this.#deps.raft.confState().voters.includes(id);
   }
 
-  #takeAttempt(id: bigint): boolean {
-    const atMs = this.#deps.clock.monotonicMs();
-    for (const [other, attempt] of this.#attempts) {
-      if (atMs - attempt.atMs > attempt.waitMs + PRIORITY_BACKOFF_MS_MAX)
-        this.#attempts.delete(other);
-    }
-    const last = this.#attempts.get(id);
-    if (last !== undefined && atMs - last.atMs < last.waitMs) return false;
-    const waitMs = last === undefined ? PRIORITY_BACKOFF_MS_MIN : 2 * last.waitMs;
-    this.#attempts.set(id, { atMs, waitMs: Math.min(waitMs, PRIORITY_BACKOFF_MS_MAX) });
+  /** The backoff. `id` is the member on whose account leadership moves. */
+  #takeAttempt(reason: TransferReason, id: bigint): boolean {
+    const [firstMs, longestMs] = TRANSFER_BACKOFF_MS[reason];
+    const nowMs = this.#deps.clock.monotonicMs();
+    const { atMs = -Infinity, waitMs = 0 } = this.#attempts.get(`${reason} ${id}`) ?? {};
+    if (nowMs - atMs < waitMs) return false;
+    const nextMs = nowMs - atMs > waitMs + longestMs ? firstMs : Math.min(2 * waitMs, longestMs);
+    this.#attempts.set(`${reason} ${id}`, { atMs: nowMs, waitMs: nextMs });
     return true;
   }
 }

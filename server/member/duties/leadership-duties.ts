@@ -1,0 +1,94 @@
+// Supplies node/leadership.ts with this member's health, and its peers' fitness and priorities.
+
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { wait } from '../../../lib/process/scheduler.ts';
+import { announcedPriority, senderOf } from '../../cluster/transport/peer-headers.ts';
+import type { Candidate, TransferReason } from '../../node/successor.ts';
+import {
+  CURRENT_HEARTBEATS,
+  HAND_OVER_MS,
+  HAND_OVER_POLL_MS,
+  HAND_OVER_SURVEY_MS,
+} from '../parts/limits.ts';
+import type { Parts } from '../parts/member-parts.ts';
+import type { PeerSurvey } from '../peers/peer-survey.ts';
+
+type Member = Parts<'host' | 'membership' | 'raft' | 'node' | 'disk'>;
+type Peers = { readonly survey: PeerSurvey; activeSinceMs(id: bigint): number | undefined };
+
+export function notePriority({ membership, raft }: Member, headers: IncomingHttpHeaders): void {
+  const id = senderOf(headers, membership.clusterId);
+  if (id !== undefined && id !== membership.localId)
+    raft.priorities.set(id, announcedPriority(headers));
+}
+
+export class HandOver {
+  readonly #member: Member;
+  readonly #peers: Peers;
+  /** The commit index at each of the last heartbeats, oldest first. */
+  #commits: readonly number[] = [];
+
+  constructor(member: Member, peers: Peers) {
+    this.#member = member;
+    this.#peers = peers;
+  }
+
+  tick(ofLog: 'stalled' | 'slow' | undefined): void {
+    const { raft, node, disk } = this.#member;
+    this.#commits = [...this.#commits, raft.committed].slice(-CURRENT_HEARTBEATS);
+    const isDamaged = disk.damage !== '' || disk.isDiverged;
+    const reason = isDamaged ? 'damaged' : disk.space === 'short' ? 'short' : ofLog;
+    // A hung disk does not wait for the survey, which therefore starts while the log only lags.
+    if (ofLog === 'stalled') this.start(ofLog);
+    else if ((reason || node.stalls.isLagging) && this.#isSurveyed() && reason) this.start(reason);
+  }
+
+  /** Returns the successor, if a transfer has started. */
+  start(reason: TransferReason): bigint | undefined {
+    const { node } = this.#member;
+    node.wake();
+    return node.leadership.transfer(reason, this.#candidates());
+  }
+
+  /** Spares writers an election timeout. Resolves after HAND_OVER_MS if the transfer fails. */
+  async beforeStop(logger: Logger): Promise<void> {
+    const { node, host } = this.#member;
+    const until = async (isDone: () => boolean, limitMs: number): Promise<void> => {
+      const endMs = host.clock.monotonicMs() + limitMs;
+      while (!isDone() && host.clock.monotonicMs() < endMs)
+        await wait(host.scheduler, HAND_OVER_POLL_MS);
+    };
+    await until(() => node.stalls.state !== 'healthy' || this.#isSurveyed(), HAND_OVER_SURVEY_MS);
+    if (this.start('leaving') === undefined) return;
+    await until(() => !node.isLeader && node.leader !== 0n, HAND_OVER_MS);
+    logger.info('leadership transfer finished', {
+      'new-leader-member-id': node.leader.toString(16),
+    });
+  }
+
+  #isSurveyed(): boolean {
+    return this.#candidates().every(({ id }) => this.#peers.survey(id) !== 'unknown');
+  }
+
+  /** The longest log comes first, and then, as in etcd, the oldest connection. */
+  #candidates(): Candidate[] {
+    const { raft } = this.#member;
+    const { survey, activeSinceMs } = this.#peers;
+    const { id: self, members, committed } = raft.status();
+    return members
+      .filter(({ id, isLearner }) => id !== self && !isLearner && activeSinceMs(id) !== undefined)
+      .sort((a, b) => b.match - a.match || (activeSinceMs(a.id) ?? 0) - (activeSinceMs(b.id) ?? 0))
+      .map(({ id, match, state, recentActive }) => {
+        const answer = survey(id);
+        const assumed = recentActive ? 'fit' : 'unavailable';
+        return {
+          id,
+          fitness: typeof answer === 'string' ? assumed : answer.fitness,
+          priority: raft.priorities.of(id),
+          isCurrent: match >= (state === 'replicate' ? (this.#commits[0] ?? 0) : committed),
+          lagCount: Math.max(0, committed - match),
+        };
+      });
+  }
+}

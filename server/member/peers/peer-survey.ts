@@ -1,0 +1,36 @@
+// The latest status of each other member. Peers are asked only while somebody reads the answers,
+// so a healthy cluster sends no requests.
+
+import type { SurveyedPeers } from '../../cluster/damage-survey.ts';
+import { type PublishedStatus, readStatus } from '../../cluster/member-status.ts';
+import { SURVEY_KEPT_MS, SURVEY_POLL_MS } from '../parts/limits.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+/** `absent`: no answer within an election timeout. `unknown`: the first request is under way. */
+export type PeerAnswer = PublishedStatus | 'absent' | 'unknown';
+
+export type PeerSurvey = (id: bigint) => PeerAnswer;
+
+export function createPeerSurvey(
+  { host, config, membership }: Parts<'host' | 'config' | 'membership'>,
+  peers: SurveyedPeers,
+): PeerSurvey {
+  /** `sinceMs`: when the pending request was sent, or else when the last one ended. */
+  const known: Map<bigint, { answer: PeerAnswer; isPending: boolean; sinceMs: number }> = new Map();
+  const note = (id: bigint, answer: PeerAnswer, isPending: boolean): PeerAnswer => {
+    known.set(id, { answer, isPending, sinceMs: host.clock.monotonicMs() });
+    return answer;
+  };
+  return (id) => {
+    const { answer = 'unknown', isPending = false, sinceMs = -Infinity } = known.get(id) ?? {};
+    const ageMs = host.clock.monotonicMs() - sinceMs;
+    if (isPending) return ageMs > config.electionTimeoutMs ? 'absent' : answer;
+    if (ageMs < SURVEY_POLL_MS) return answer;
+    const urls = membership.member(id)?.peerUrls ?? [];
+    void Promise.any(urls.map(async (url) => readStatus(await peers.status(url)))).then(
+      (status) => note(id, status, false),
+      () => note(id, 'absent', false),
+    );
+    return note(id, ageMs > SURVEY_KEPT_MS + config.heartbeatIntervalMs ? 'unknown' : answer, true);
+  };
+}
