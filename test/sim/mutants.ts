@@ -20,6 +20,7 @@ export interface Mutant {
 
 const MILD = ['--mild', '--members', '3'];
 const DISKS = ['--disks', '--members', '3', '--ticks', '150'];
+const PAIRS = 'test/sim/pairs';
 const NETWORK = 'test/sim/bad-networks';
 
 export const MUTANTS: Readonly<Record<string, Mutant>> = {
@@ -122,6 +123,27 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
     from: 'storage.backend.garbage?.sizeBytes ?? 0',
     to: '0',
     flags: DISKS,
+  },
+  'reclaim-ends-backup': {
+    what: 'deleted records are removed while a backup reads their tables',
+    file: 'server/node/space/plan-space.ts',
+    from: 'facts.isSending ||',
+    to: '',
+    tests: PAIRS,
+  },
+  'full-member-stays-connected': {
+    what: 'a member that has stepped back drops messages, but keeps its connections',
+    file: 'server/member/duties/space-duties.ts',
+    from: 'links.setSuspended(state === "out");',
+    to: 'if (state === "out") node.step = () => undefined; else delete node.step;',
+    tests: PAIRS,
+  },
+  'full-member-ignores-backlog': {
+    what: 'a member that has stepped back rejoins for the quorum, whatever it has to catch up',
+    file: 'server/node/space/plan-space.ts',
+    from: 'levelOf(disks, -2 * (source?.catchUpBytes ?? 0))',
+    to: 'level',
+    tests: PAIRS,
   },
   'sent-write-is-repeated': {
     what: 'a write that has left a member that is cut off ends with the status that clients repeat',
