@@ -189,7 +189,6 @@ async function showHash(invocation: Invocation): Promise<void> {
 
 async function restore(invocation: Invocation): Promise<void> {
   const { args, flags } = invocation;
-  requireFlags(flags, 'data-dir');
   const [snapshotPath] = args;
   if (snapshotPath === undefined || args.length > 1) {
     throw badArgs('snapshot restore requires exactly one argument');

@@ -401,3 +401,10 @@ describe('the program', () => {
     );
   });
 });
+
+it('restores into NAME.etcd without --data-dir, and never over an earlier restore', async () => {
+  const restore = () => utl.run(['snapshot', 'restore', snapshot]);
+  expect((await restore()).status).toBe(0);
+  expect(existsSync(under('default.etcd/member/wal'))).toBe(true);
+  expect((await restore()).stderr).toContain('data-dir "default.etcd" not empty');
+});
