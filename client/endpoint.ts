@@ -46,8 +46,10 @@ export function parseEndpoint(text: string): Endpoint {
   return { text, place, target: `unix:${rest}`, authority: 'localhost', tls: scheme.tls };
 }
 
-function network(text: string, address: string, tls: EndpointTls): Endpoint {
-  if (address === '' || /[\s/@?#]/.test(address)) throw bad(text);
+function network(text: string, given: string, tls: EndpointTls): Endpoint {
+  if (given === '' || /[\s/@?#]/.test(given)) throw bad(text);
+  // Go's dialer takes a missing host for this machine, and allows brackets around any host.
+  const address = given.replace(/^:(?=\d+$)/, 'localhost:').replace(/^\[([^:\]]+)\]/, '$1');
   const place = placeOf(address);
   // The DNS resolver of grpc-js waits for a timer even for an IP address, and tests may fake
   // timers.

@@ -6,7 +6,13 @@ import type { Invocation } from '../lib/command-line/command.ts';
 import { Exit } from '../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../lib/command-line/flag-set.ts';
 import { clientCall } from './failure.ts';
-import { type ClientSettings, endpointsOf, openClient, timeoutOf } from './global-flags.ts';
+import {
+  type ClientSettings,
+  endpointsOf,
+  givenEndpoints,
+  openClient,
+  timeoutOf,
+} from './global-flags.ts';
 
 export const CLUSTER_FLAG: FlagSpec = {
   name: 'cluster',
@@ -21,7 +27,7 @@ export async function endpointsToAsk(
   settings: ClientSettings,
 ): Promise<readonly string[]> {
   const { flags } = invocation;
-  if (!flags.bool('cluster')) return flags.list('endpoints');
+  if (!flags.bool('cluster')) return givenEndpoints(flags);
   const client = await openClient(settings, await endpointsOf(invocation));
   try {
     const { members } = await clientCall(

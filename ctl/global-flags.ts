@@ -9,7 +9,7 @@ import { messageOf } from '../lib/base/message-of.ts';
 import type { Invocation } from '../lib/command-line/command.ts';
 import { setFromEnvironment } from '../lib/command-line/environment.ts';
 import { badArgs, Exit, ExitError } from '../lib/command-line/exit-error.ts';
-import type { FlagSpec } from '../lib/command-line/flag-set.ts';
+import type { FlagSet, FlagSpec } from '../lib/command-line/flag-set.ts';
 import { logLine } from '../lib/command-line/log-line.ts';
 import { askSecret } from '../lib/command-line/terminal.ts';
 import { writeError } from '../lib/process/output.ts';
@@ -130,9 +130,17 @@ export function timeoutOf({ flags }: Invocation): { readonly timeoutMs: number }
   return { timeoutMs: flags.durationMs('command-timeout') };
 }
 
+/** The entries of --endpoints. Empty ones are dropped, since scripts leave trailing commas. */
+export function givenEndpoints(flags: FlagSet): readonly string[] {
+  const entries = flags.list('endpoints').map((entry) => entry.trim());
+  const endpoints = entries.filter((entry) => entry !== '');
+  // A list of only empty entries must fail, or a health check would pass without checking.
+  return endpoints.length > 0 ? endpoints : entries;
+}
+
 /** The endpoints of the flags, or those that the domain names. */
 export async function endpointsOf({ flags }: Invocation): Promise<readonly string[]> {
-  const given = flags.list('endpoints').map((one) => one.trim());
+  const given = givenEndpoints(flags);
   const domain = flags.text('discovery-srv');
   if (domain === '') return given;
   const { discoverEndpoints } = await import('./discovery.ts');
