@@ -18,22 +18,28 @@ export interface WaitingCall {
   /** Memory that the call holds while waiting. */
   readonly heldBytes: number;
   /**
-   * Set for a stream, which waits for as long as the member has no leader. Its token may be valid,
-   * and clientv3 never resumes a watch that was refused.
+   * Set for a stream, which waits on until the member has caught up with a leader. Its token may
+   * be valid, and clientv3 never resumes a watch that was refused.
    */
   readonly stream?: { readonly finished: boolean };
   readonly proceed: () => void;
 }
 
 interface TimedCall extends WaitingCall {
-  endMs: number;
+  readonly endMs: number;
 }
+
+/** Waits until the member has applied all that its cluster has committed, or for a timeout. */
+export type CatchUp = (done: (isCaughtUp: boolean) => void) => void;
 
 export class WaitingCalls {
   readonly #appliedIndex: () => number;
   readonly #scheduler: Scheduler;
   readonly #nowMs: () => number;
-  readonly #isLeaderless: () => boolean;
+  readonly #catchUp: CatchUp;
+  #isCatchingUp = false;
+  /** All logins before this time are applied. */
+  #caughtUpMs: number = Number.NEGATIVE_INFINITY;
   #calls: TimedCall[] = [];
   readonly #slots: FairShare = new FairShare(WAITING_CALLS_MAX);
   readonly #bytes: FairShare = new FairShare(WAITING_BYTES_MAX);
@@ -43,12 +49,12 @@ export class WaitingCalls {
     appliedIndex: () => number,
     scheduler: Scheduler,
     nowMs: () => number,
-    isLeaderless: () => boolean,
+    catchUp: CatchUp,
   ) {
     this.#appliedIndex = appliedIndex;
     this.#scheduler = scheduler;
     this.#nowMs = nowMs;
-    this.#isLeaderless = isLeaderless;
+    this.#catchUp = catchUp;
   }
 
   /** Returns false if there is no need to wait or the queue is full. */
@@ -65,12 +71,15 @@ export class WaitingCalls {
   #check(): void {
     const applied = this.#appliedIndex();
     const nowMs = this.#nowMs();
-    if (this.#isLeaderless()) {
-      for (const call of this.#calls) {
-        if (call.stream?.finished === false) call.endMs = nowMs + WAITING_MS_MAX;
-      }
+    if (!this.#isCatchingUp && this.#calls.some(({ stream, endMs }) => stream && endMs <= nowMs)) {
+      this.#isCatchingUp = true;
+      this.#catchUp((isCaughtUp) => {
+        this.#isCatchingUp = false;
+        if (isCaughtUp) this.#caughtUpMs = nowMs;
+      });
     }
-    const isDue = ({ index, endMs }: TimedCall): boolean => index <= applied || endMs <= nowMs;
+    const isDue = ({ index, endMs, stream }: TimedCall): boolean =>
+      index <= applied || endMs <= (stream?.finished === false ? this.#caughtUpMs : nowMs);
     const due = this.#calls.filter(isDue);
     if (due.length === 0) return;
     this.#calls = this.#calls.filter((call) => !isDue(call));

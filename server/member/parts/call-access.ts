@@ -48,7 +48,7 @@ export function createCallAccess(
     () => node.appliedIndex,
     host.scheduler,
     () => SYSTEM_CLOCK.monotonicMs(),
-    () => node.contact.absence() !== undefined,
+    (done) => node.readIndex({ onReadable: (error) => done(error === undefined) }),
   );
   return {
     rules,

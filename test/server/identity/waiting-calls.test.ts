@@ -16,7 +16,7 @@ interface World {
   readonly told: number[];
   readonly add: (index: number, heldBytes?: number) => boolean;
   applied: number;
-  isLeaderless?: boolean;
+  isBehind?: boolean;
 }
 
 function open(): World {
@@ -26,7 +26,7 @@ function open(): World {
     () => world.applied,
     time,
     () => time.monotonicMs(),
-    () => world.isLeaderless === true,
+    (done) => time.after(100, () => done(world.isBehind !== true)),
   );
   const add = (index: number, heldBytes = 10): boolean =>
     waiting.add({ index, heldBytes, proceed: () => told.push(index) });
@@ -68,16 +68,15 @@ it('are few enough to be kept', () => {
   expect(world.add(7, 0)).toBe(false);
 });
 
-it('that are open streams outlast a loss of the leader', () => {
+it('that are open streams wait until the member has caught up', () => {
   const world = open();
   const { waiting, time, told } = world;
-  world.isLeaderless = true;
+  world.isBehind = true;
   world.add(6);
   waiting.add({ index: 7, heldBytes: 0, stream: { finished: true }, proceed: () => told.push(7) });
   waiting.add({ index: 8, heldBytes: 0, stream: { finished: false }, proceed: () => told.push(8) });
   time.advance(20_000);
-  world.isLeaderless = false;
-  time.advance(4900);
+  world.isBehind = false;
   expect(told).toEqual([6, 7]);
   time.advance(200);
   expect(told).toEqual([6, 7, 8]);

@@ -70,7 +70,7 @@ const SLOTS = {
         () => 0,
         manualScheduler(),
         () => 0,
-        () => false,
+        nothing,
       ),
     ) =>
     (owner) =>
