@@ -10,6 +10,8 @@ import { CUT_OFF_ELECTION_TIMEOUTS, LEADERLESS_PEER_ELECTION_TIMEOUTS } from './
 
 /** One unbroken period without a leader. Each period is another object. */
 export interface LeaderAbsence {
+  /** When the period began, on the monotonic clock. */
+  readonly sinceMs: number;
   /**
    * The period has lasted longer than an election, and the other members may have a leader. False
    * while the quorum is known to be lost, since no member could serve a client then.
@@ -17,8 +19,7 @@ export interface LeaderAbsence {
   readonly isCutOff: boolean;
 }
 
-interface TrackedAbsence {
-  readonly sinceMs: number;
+interface TrackedAbsence extends LeaderAbsence {
   ticks: number;
   isCutOff: boolean;
   /** The tick at which each peer was last seen to be down or without a leader. */

@@ -53,6 +53,7 @@ export interface RedirectDeps {
   /** The call waits for a token that another member has issued. */
   readonly awaitsToken: (call: GrpcCall) => boolean;
   readonly clock: Clock;
+  readonly requestTimeoutMs: number;
 }
 
 interface Waiting {
@@ -87,7 +88,12 @@ export class Redirects {
    * sends one and would return the error, so it waits as on etcd.
    */
   addRepeatedRenewal(call: GrpcCall): void {
-    this.#addStream(call, RENEWAL_ENDING);
+    const { absence, clock, requestTimeoutMs } = this.#deps;
+    const sinceMs = absence()?.sinceMs;
+    if (sinceMs === undefined) return;
+    // "no leader" ends the sessions that require one, which outlast a shorter outage on etcd.
+    const isShort = clock.monotonicMs() - sinceMs < requestTimeoutMs;
+    this.#addStream(call, isShort ? STREAM_ENDING : RENEWAL_ENDING);
   }
 
   /**

@@ -158,6 +158,7 @@ function createRedirects({ node, access, host, config }: MemberParts): Redirects
     absence: () => node.contact.absence(),
     awaitsToken: (call) => access.awaitedIndexOf(call) > 0,
     clock: SYSTEM_CLOCK,
+    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
   });
   host.scheduler.every(config.heartbeatIntervalMs, () => redirects.tick());
   return redirects;

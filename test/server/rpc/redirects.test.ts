@@ -40,6 +40,7 @@ beforeEach(() => {
     absence,
     awaitsToken: (call) => call.metadata('token') === 'new',
     clock: time,
+    requestTimeoutMs: 7000,
   });
   time.every(100, () => redirects.tick());
   hearLeader();
@@ -174,12 +175,16 @@ it('ends the keep-alive streams of clientv3 that were open before the cut', () =
   };
   expect(renewFor(5)).toEqual([undefined, undefined]);
   expect(renewFor(1)).toEqual([GrpcStatus.unavailable, undefined]);
-  expect(calls[0].ended?.message).toBe('etcdserver: no leader');
+  expect(calls[0].ended?.message).toBe('etcdserver: this member has no contact with a leader');
 
   const once = openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: GO });
   once.receive(encodeLeaseKeepAliveRequest({ id: 7n }));
   world.time.advance(5000);
   expect(once.ended).toBeUndefined();
+  // The outage has now outlasted the request timeout.
+  once.receive(encodeLeaseKeepAliveRequest({ id: 7n }));
+  world.time.advance(100);
+  expect(once.ended?.message).toBe('etcdserver: no leader');
 });
 
 it.each([5000, Infinity])(
