@@ -48,6 +48,8 @@ export interface PodSpec {
   readonly volumes: readonly PassedOn[];
   /** Set by the scheduler. */
   readonly nodeName?: string;
+  /** Set by the API server from the RuntimeClass. */
+  readonly overhead?: PassedOn;
   readonly hostname: string;
   readonly subdomain: string;
   readonly restartPolicy: 'Always' | 'Never';

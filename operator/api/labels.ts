@@ -26,6 +26,10 @@ export const ANNOTATION_IMAGE = 'etcd-ts.io/image';
 export const ANNOTATION_INITIAL_CLUSTER = 'etcd-ts.io/initial-cluster';
 export const ANNOTATION_INITIAL_CLUSTER_STATE = 'etcd-ts.io/initial-cluster-state';
 
+/** On a Pod built from the former spec: the version of the Pod that was refused, and why. */
+export const ANNOTATION_REFUSED_VERSION = 'etcd-ts.io/refused-version';
+export const ANNOTATION_REFUSAL = 'etcd-ts.io/refusal';
+
 /** Fingerprint of a Service or budget as applied: the only way to detect fields to be removed. */
 export const ANNOTATION_APPLIED_HASH = 'etcd-ts.io/applied-hash';
 

@@ -1,19 +1,20 @@
 // Maintains status.lastValidSpec. Repairs use it while spec is invalid (api/valid-spec.ts), and
 // while the API server refuses the Pod that spec describes.
+
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { ANNOTATION_CONFIG_HASH } from '../api/labels.ts';
 import { lastValidSpec } from '../api/valid-spec.ts';
 import { validateCluster } from '../api/validation.ts';
 import type { ClusterContext } from '../specs/context.ts';
 import { configHash } from '../specs/pod.ts';
-import { podOutcome } from './view/outcomes.ts';
+import { isPodInvalid } from './view/pod-dry-run.ts';
 import type { Step } from './view/step.ts';
-import type { ClusterView } from './view/view.ts';
+import { type ClusterView, isLeaving } from './view/view.ts';
 
 /** Separates the problems from the current activity in the Progressing message. */
 export const MEANWHILE = '; until it is corrected';
 
-/** `pod` and `resources` count as valid once the API server has accepted a Pod with them. */
+/** `pod` and `resources` count as valid once every member has them: a quota may admit only some. */
 export function lastValidIn(view: ClusterView): Pick<EtcdClusterStatus, 'lastValidSpec'> {
   const { cluster, observed, wantedConfig } = view;
   const before = lastValidSpec(cluster);
@@ -21,9 +22,12 @@ export function lastValidIn(view: ClusterView): Pick<EtcdClusterStatus, 'lastVal
     return before === undefined ? {} : { lastValidSpec: { ...before } };
   }
   const { paused: _, ...spec } = cluster.spec;
-  const isProven = observed.pods.some(
-    ({ metadata }) => metadata.annotations?.[ANNOTATION_CONFIG_HASH] === wantedConfig,
-  );
+  const staying = view.members.filter((member) => !isLeaving(member));
+  const isProven =
+    staying.length > 0 &&
+    staying.every(
+      ({ pod }) => pod?.metadata.annotations?.[ANNOTATION_CONFIG_HASH] === wantedConfig,
+    );
   const isTaken = isProven || before === undefined || view.clusterId === undefined;
   return { lastValidSpec: isTaken ? spec : withPodOf(spec, before) };
 }
@@ -49,10 +53,9 @@ export function formerContext(view: ClusterView): ClusterContext | undefined {
   return validateCluster({ ...cluster, spec: last }).length === 0 ? former : undefined;
 }
 
-/** The former context, used for missing Pods while the dry run of the new Pod is refused. */
+/** The former context, used for missing Pods while the new Pod is invalid. */
 export function fallbackContext(view: ClusterView): ClusterContext | undefined {
-  const isRefused = podOutcome(view.observed.outcomes, view.podVersion)?.refusal?.isFinal === true;
-  return isRefused ? formerContext(view) : undefined;
+  return isPodInvalid(view) ? formerContext(view) : undefined;
 }
 
 /**

@@ -59,6 +59,8 @@ export interface PodRequest {
   readonly initialCluster: StringMap;
   /** Fingerprint of the trusted CAs; undefined without TLS. */
   readonly authorities?: string | undefined;
+  /** Further annotations, which are not in the fingerprint. */
+  readonly marks?: StringMap | undefined;
   /** Overrides the image of the spec. */
   readonly image?: string | undefined;
   /** Members that are about to be replaced: they do not count when this one is placed. */
@@ -92,6 +94,7 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
       annotations: {
         ...pod.annotations,
         ...initialCluster,
+        ...request.marks,
         ...(authorities === undefined ? {} : { [ANNOTATION_AUTHORITIES]: authorities }),
         ...(context.endsStreamsByDefault && { [ANNOTATION_END_REVOKED_STREAMS]: 'true' }),
         ...(context.defaultQuotaMode && { [ANNOTATION_QUOTA_MODE]: context.defaultQuotaMode }),

@@ -7,7 +7,7 @@ import { heldImage } from '../backups/upgrade-backup.ts';
 import { withoutMarks } from '../lifecycle/hibernation.ts';
 import { deletePod } from '../objects/pods.ts';
 import { haltRoll, hasFailedRoll, isOnUnprovenVersion } from '../rollout/failed-roll.ts';
-import { awaitDryRun } from '../view/pod-dry-run.ts';
+import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import {
   hasImageProblem,
   hasOldConfig,
@@ -44,7 +44,7 @@ export function recreateBrokenPod(view: ClusterView): Step | undefined {
           : hasOldConfig(view, member))),
   );
   if (broken?.pod === undefined) return undefined;
-  const refused = awaitDryRun(view, broken, 'Repairing');
+  const refused = awaitSuccessor(view, broken, 'Repairing');
   // Leave the Pod broken and continue with other work. applied.ts reports the refusal.
   if (refused?.actions.length === 0) return undefined;
   if (refused !== undefined) return refused;

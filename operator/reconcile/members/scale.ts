@@ -1,16 +1,21 @@
 // Scales the cluster to spec.replicas, adding or removing one member at a time. Members are added
 // only when all voters are healthy; earlier concerns handle unhealthy ones.
+
+import type { MemberPlace } from '../../api/names.ts';
 import { memberName } from '../../api/names.ts';
 import { formatDuration, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
 import { placeOf } from '../../specs/context.ts';
 import { buildMember } from '../../specs/member.ts';
+import { buildPod } from '../../specs/pod.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
-import { fallbackContext } from '../last-valid.ts';
+import { formerContext } from '../last-valid.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
+import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
-import { awaitDryRun } from '../view/pod-dry-run.ts';
-import { hasOldImage } from '../view/pod-problems.ts';
+import { awaitDryRun, isPodInvalid, refusedPod } from '../view/pod-dry-run.ts';
+import { hasOldConfig, hasOldImage } from '../view/pod-problems.ts';
+import { fitsBeside } from '../view/pod-quota.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
 import { canRemove } from './removal.ts';
@@ -30,7 +35,7 @@ export function scale(view: ClusterView): Step | undefined {
 /** A roll normally precedes scaling, but a roll that the API server refuses may never finish. */
 export function scaleBesideRefusal(view: ClusterView): Step | undefined {
   if (stayingVoters(view).length === view.spec.replicas) return undefined;
-  return fallbackContext(view) === undefined ? undefined : scale(view);
+  return refusedPod(view) === undefined ? undefined : scale(view);
 }
 
 function scaleOut(view: ClusterView): Step | undefined {
@@ -58,7 +63,7 @@ function scaleOut(view: ClusterView): Step | undefined {
   if (saving !== undefined) return saving;
   // While the new Pod spec is refused, a missing member is added with the previous one.
   const isMissing = stayingVoters(view).length < view.spec.replicas;
-  const isSure = isMissing && fallbackContext(view) !== undefined;
+  const isSure = isMissing && canUseFormerSpec(view, place);
   const refused = isSure ? undefined : awaitDryRun(view, { place }, 'ScalingOut');
   if (refused !== undefined) return refused;
   const member = buildMember(context, name, { seed: false });
@@ -68,6 +73,17 @@ function scaleOut(view: ClusterView): Step | undefined {
     reason: 'ScalingOut',
     message: `adding ${name}`,
   };
+}
+
+function canUseFormerSpec(view: ClusterView, place: MemberPlace): boolean {
+  const { refusal } = podOutcome(view.observed.outcomes, view.podVersion) ?? {};
+  const former = refusal && formerContext(view);
+  if (refusal === undefined || former === undefined) return false;
+  // A running Pod also shows what LimitRanges and webhooks add.
+  const pod =
+    view.members.find((member) => hasOldConfig(view, member))?.pod ??
+    buildPod(former, { place, role: 'none', initialCluster: {} });
+  return isPodInvalid(view) || fitsBeside(refusal.message, pod);
 }
 
 /** True if no member is missing, and the new member replaces one that has an old image. */

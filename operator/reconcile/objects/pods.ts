@@ -9,6 +9,8 @@ import {
   ANNOTATION_EXPECT_EMPTY,
   ANNOTATION_INITIAL_CLUSTER,
   ANNOTATION_INITIAL_CLUSTER_STATE,
+  ANNOTATION_REFUSAL,
+  ANNOTATION_REFUSED_VERSION,
   ANNOTATION_SWAP_BACK,
   clusterLabels,
   LABEL_CLUSTER_UID,
@@ -28,8 +30,10 @@ import { fallbackContext, formerContext } from '../last-valid.ts';
 import { needsNewMember } from '../members/surge.ts';
 import { authoritiesMark } from '../tls/ca-rotation.ts';
 import { isFenced } from '../view/fencing.ts';
-import { dueAtMs, podOutcome, podVersion } from '../view/outcomes.ts';
+import { REFUSALS_BEFORE_FALLBACK } from '../view/limits.ts';
+import { dueAtMs, fallbackOutcome, podOutcome, podVersion } from '../view/outcomes.ts';
 import { checkPod, evaluateDryRun } from '../view/pod-dry-run.ts';
+import { exceededQuota } from '../view/pod-quota.ts';
 import { changePhase } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 
@@ -91,8 +95,10 @@ function recreateEndedPod(view: ClusterView, member: MemberView, pod: Pod): read
   if (last !== undefined && dueAtMs(last) > view.nowMs) return [];
   const isSure = fallbackContext(view) !== undefined;
   const verdict = isSure ? undefined : evaluateDryRun(view, pod);
-  if (verdict?.kind === 'unknown') return [checkPod(view, member)];
-  if (verdict?.kind === 'refused') return [];
+  // A Pod that has ended holds no place in a quota, and its successor may have the former spec.
+  if (verdict && verdict.kind !== 'accepted' && !exceededQuota(verdict.refusal ?? '')) {
+    return verdict.kind === 'unknown' ? [checkPod(view, member)] : [];
+  }
   return [deletePod(pod, `it ended (${pod.status?.phase}) and will be recreated`)];
 }
 
@@ -146,7 +152,13 @@ function startMember(
   const { place, name } = member;
   const fallback = fallbackContext(view);
   if (fallback === undefined && isWorthChecking(view, member)) return [checkPod(view, member)];
-  const built = buildPod(fallback ?? view.context, {
+  const refusal = fallback === undefined ? lastingRefusal(view, member) : undefined;
+  const former = refusal === undefined ? undefined : formerContext(view);
+  const built = buildPod(fallback ?? former ?? view.context, {
+    marks: former && {
+      [ANNOTATION_REFUSED_VERSION]: view.podVersion,
+      [ANNOTATION_REFUSAL]: refusal ?? '',
+    },
     outgoing: view.members.filter((it) => needsNewMember(view, it)).map((it) => it.name),
     place,
     role: roleOf(view, member) ?? 'none',
@@ -180,7 +192,18 @@ function withPreparedVolume(view: ClusterView, member: MemberView, pod: Pod): Po
 function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean {
   const refusal = podOutcome(view.observed.outcomes, view.podVersion, name)?.refusal;
   if (refusal?.isFinal !== true || evaluateDryRun(view, pod).kind !== 'unknown') return false;
-  return formerContext(view) !== undefined;
+  return exceededQuota(refusal.message) === undefined && formerContext(view) !== undefined;
+}
+
+/**
+ * Why the member's Pod keeps being refused, if it is the turn of the former spec. That is tried
+ * once after each refusal, so that the new spec is first when a quota has room again.
+ */
+function lastingRefusal(view: ClusterView, { name }: MemberView): string | undefined {
+  const { outcomes } = view.observed;
+  const { refusal, attempts = 0, atMs = 0 } = podOutcome(outcomes, view.podVersion, name) ?? {};
+  if (refusal?.isFinal !== true || attempts < REFUSALS_BEFORE_FALLBACK) return undefined;
+  return (fallbackOutcome(outcomes, name)?.atMs ?? 0) < atMs ? refusal.message : undefined;
 }
 
 /**

@@ -9,7 +9,7 @@ import { canRemove, moveLeader } from '../members/removal.ts';
 import { needsNewMember } from '../members/surge.ts';
 import { deletePod } from '../objects/pods.ts';
 import { outcomeOf } from '../view/outcomes.ts';
-import { awaitDryRun } from '../view/pod-dry-run.ts';
+import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
 import { canStopVoter } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
@@ -48,7 +48,7 @@ export function roll(
   }
   const saving = hasOldImage(view, victim) ? awaitUpgradeBackup(view) : undefined;
   if (saving !== undefined) return saving;
-  const refused = awaitDryRun(view, victim, reason);
+  const refused = awaitSuccessor(view, victim, reason);
   if (refused !== undefined) return refused;
   const left = `${old.length} of ${voters.length} left`;
   if (victim.isLeader && voters.length > 1) {

@@ -60,6 +60,11 @@ export const NAME_ATTEMPTS = 32;
 /** Exponential backoff for refused writes, since quotas and webhooks recover. */
 export const REFUSED_WAIT_MS_MIN = 1_000;
 export const REFUSED_WAIT_MS_MAX = 60_000;
+/**
+ * Refusals of a member's new Pod, about 15 s of them, before it gets a Pod of the former spec. A
+ * ResourceQuota takes a moment to notice that the old Pod is gone.
+ */
+export const REFUSALS_BEFORE_FALLBACK = 5;
 /** Repeats of a write without backoff, so that a manual mistake or two is corrected immediately. */
 export const REPEATS_AT_ONCE = 2;
 /**
@@ -75,7 +80,7 @@ export const HELD_AFTER_MS = 600_000;
  * the other.
  */
 export const POD_HELD_AFTER_MS = 60_000;
-/** How long a dry run stays valid: enough to roll nine members at a minute each. */
+/** How long a dry run stays valid while no Pod is created or deleted. */
 export const CHECK_VALID_MS = 600_000;
 
 /** Below this share of the quota there is space for more writes, so the alarm is disarmed. */

@@ -3,11 +3,13 @@
 //
 //    refused             tried again after 1 s, 2 s, 4 s ... 1 min
 //    done, needed again  twice at once, then after 10 s, 20 s ... 5 min
+
 import { fingerprint } from '../../api/hash.ts';
 import {
   ANNOTATION_APPLIED_HASH,
   ANNOTATION_CONFIG_HASH,
   ANNOTATION_IMAGE,
+  ANNOTATION_REFUSAL,
 } from '../../api/labels.ts';
 import type { ObjectMeta } from '../../api/meta.ts';
 import type { Action, ActionKind } from '../../model/action.ts';
@@ -21,9 +23,12 @@ import {
   REPEATED_WAIT_MS_MIN,
   REPEATS_AT_ONCE,
 } from './limits.ts';
+import { exceededQuota } from './pod-quota.ts';
 
 /** One dry run covers all members, since their Pods differ only in names. */
 const POD_TEMPLATE = 'Pod template';
+/** It has an outcome of its own, so that the refused Pod keeps its backoff. */
+const FALLBACK_POD = 'Former Pod';
 
 /** Writes that set desired state. If one is needed again, it was reverted. */
 const STATEMENTS: ReadonlySet<ActionKind> = new Set([
@@ -50,6 +55,7 @@ export function withOutcome(
   const next = new Map([...outcomes].filter(([, old]) => nowMs - dueAtMs(old) < HELD_AFTER_MS));
   const before = next.get(key);
   next.delete(key);
+  if (action.kind === 'createPod' || action.kind === 'deletePod') expireDryRun(next, refusal);
   if (refusal === undefined && !STATEMENTS.has(action.kind) && action.kind !== 'checkPod') {
     return next;
   }
@@ -60,6 +66,17 @@ export function withOutcome(
   const attempts = isRepeated ? before.attempts + 1 : 1;
   const outcome = { ...subject, attempts, atMs: nowMs };
   return next.set(key, refusal === undefined ? outcome : { ...outcome, refusal });
+}
+
+/**
+ * Each Pod that comes or goes changes the room in a quota, and a refused Pod disproves an accepted
+ * dry run. Other refusals of a dry run remain valid.
+ */
+function expireDryRun(outcomes: Map<string, Outcome>, refusal: Refusal | undefined): void {
+  const key = keyOf('checkPod', POD_TEMPLATE);
+  const message = outcomes.get(key)?.refusal?.message;
+  const isRecounted = refusal === undefined && exceededQuota(message ?? '') !== undefined;
+  if (message === undefined || isRecounted) outcomes.delete(key);
 }
 
 /** The outcome of the last identical write to the same object, if it is still retained. */
@@ -84,6 +101,11 @@ export function podOutcome(
       ? outcomes.get(keyOf('checkPod', POD_TEMPLATE))
       : outcomes.get(keyOf('createPod', `Pod ${member}`));
   return outcome?.wanted === fingerprint(version) ? outcome : undefined;
+}
+
+/** The last creation of a member's Pod from the former spec, in place of a refused one. */
+export function fallbackOutcome(outcomes: Outcomes, member: string): Outcome | undefined {
+  return outcomes.get(keyOf('createPod', `${FALLBACK_POD} ${member}`));
 }
 
 /** For example "Service main-client"; undefined for calls to etcd members. */
@@ -149,7 +171,7 @@ function subjectOf(action: Action): Subject | undefined {
     case 'createClaim':
       return subject('PersistentVolumeClaim', action.claim.metadata, action.claim.spec);
     case 'createPod':
-      return subject('Pod', action.pod.metadata, podVersion(action.pod.metadata));
+      return podSubject(action.pod.metadata);
     case 'checkPod':
       return { object: POD_TEMPLATE, wanted: fingerprint(podVersion(action.pod.metadata)) };
     case 'applyService':
@@ -207,6 +229,11 @@ function subjectOf(action: Action): Subject | undefined {
     default:
       return undefined;
   }
+}
+
+function podSubject(metadata: ObjectMeta): Subject {
+  const isFallback = metadata.annotations?.[ANNOTATION_REFUSAL] !== undefined;
+  return subject(isFallback ? FALLBACK_POD : 'Pod', metadata, podVersion(metadata));
 }
 
 function subject(kind: string, { name }: { readonly name: string }, wanted: unknown): Subject {

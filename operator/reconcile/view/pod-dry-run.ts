@@ -1,8 +1,9 @@
 // Ensures that no Pod is deleted, and no member added, before the API server has accepted the new
-// Pod in a dry run. One dry run covers all members, and its result is cached. A typo, a policy or a
-// webhook thus stops the change before the first Pod, with the API server's own message.
+// Pod in a dry run. A typo, a policy or a webhook thus stops the change before the first Pod, and a
+// quota before the first Pod that does not fit, with the API server's own message.
 
 import type { Pod } from '../../api/kube-objects.ts';
+import { ANNOTATION_REFUSAL, ANNOTATION_REFUSED_VERSION } from '../../api/labels.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import { sealedCluster } from '../../specs/initial-cluster.ts';
@@ -10,7 +11,7 @@ import { buildPod } from '../../specs/pod.ts';
 import { CHECK_VALID_MS } from './limits.ts';
 import { dueAtMs, podOutcome } from './outcomes.ts';
 import { hasOldPod } from './pod-problems.ts';
-import { fitsInstead } from './pod-quota.ts';
+import { exceededQuota, fitsInstead, quotaCounts } from './pod-quota.ts';
 import type { Step } from './step.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
@@ -53,6 +54,49 @@ export function awaitDryRun(
   return { actions, reason: 'PodRefused', message: verdict.refusal, isMoving: false };
 }
 
+/**
+ * Like awaitDryRun, before an outdated Pod is deleted. A dry run can pass although the Pod is then
+ * refused, as when one quota hides another. No further Pod is deleted on the same evidence.
+ */
+export function awaitSuccessor(
+  view: ClusterView,
+  member: MemberView,
+  reason: Step['reason'],
+): Step | undefined {
+  const unchecked = awaitDryRun(view, member, reason);
+  const message = standingRefusal(view);
+  if (message === undefined || unchecked?.reason === 'PodRefused') return unchecked;
+  const outcome = podOutcome(view.observed.outcomes, view.podVersion);
+  const isDue = outcome === undefined || (outcome.refusal && dueAtMs(outcome) <= view.nowMs);
+  const actions = isDue ? [checkPod(view, member)] : [];
+  return { actions, reason: 'PodRefused', message, isMoving: false };
+}
+
+/** The refusal that made a member fall back to the former spec, unless a dry run shows a change. */
+function standingRefusal({ members, observed, podVersion }: ClusterView): string | undefined {
+  const outcome = podOutcome(observed.outcomes, podVersion);
+  const now = outcome?.refusal?.message;
+  for (const { name, pod } of members) {
+    const { [ANNOTATION_REFUSED_VERSION]: version, [ANNOTATION_REFUSAL]: before = '' } =
+      pod?.metadata.annotations ?? {};
+    if (version !== podVersion || pod?.metadata.deletionTimestamp !== undefined) continue;
+    const quota = exceededQuota(before);
+    const hasOtherCounts =
+      now === undefined ||
+      (exceededQuota(now) === quota && quotaCounts(now) !== quotaCounts(before));
+    if (outcome !== undefined && quota !== undefined && hasOtherCounts) continue;
+    return `${before}; ${name} runs with the former spec. To try again: kubectl delete pod ${name}`;
+  }
+  return undefined;
+}
+
+/** True if the dry run shows that the desired Pod is refused however many others are deleted. */
+export function isPodInvalid({ observed, podVersion }: ClusterView): boolean {
+  const { isFinal = false, message = '' } =
+    podOutcome(observed.outcomes, podVersion)?.refusal ?? {};
+  return isFinal && !UNSUPPORTED.test(message) && exceededQuota(message) === undefined;
+}
+
 export function checkPod(view: ClusterView, { place }: Pick<MemberView, 'place'>): Action {
   const initialCluster = sealedCluster(place);
   return {
@@ -66,9 +110,12 @@ export function checkPod(view: ClusterView, { place }: Pick<MemberView, 'place'>
 /** Why the dry run of the desired Pod was refused, if it was. */
 export function refusedPod(view: ClusterView): string | undefined {
   const outcome = podOutcome(view.observed.outcomes, view.podVersion);
-  if (outcome === undefined) return undefined;
+  if (outcome === undefined) return standingRefusal(view);
   const old = view.members.find((member) => hasOldPod(view, member));
-  return refusalFor(outcome, old?.pod);
+  // A full quota is no obstacle to a cluster that has all its Pods.
+  const isComplete = old === undefined && view.counts.voters >= view.spec.replicas;
+  if (isComplete && exceededQuota(outcome.refusal?.message ?? '') !== undefined) return undefined;
+  return refusalFor(outcome, old?.pod) ?? standingRefusal(view);
 }
 
 function refusalFor({ refusal }: Outcome, pod: Pod | undefined): string | undefined {
