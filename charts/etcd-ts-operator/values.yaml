@@ -69,7 +69,7 @@ rbac:
   aggregate: true
   # -- Let the operator read and write Secrets whose names it knows, for clusters with spec.tls, and ask cert-manager for certificates. It never lists them.
   secrets: true
-  # -- Let the operator read the Nodes of members by name, for their health and zone. Not with watchNamespace.
+  # -- Let the operator read Nodes, for the health, zone and cordon of those of members, and to find a free one. Not with watchNamespace.
   nodes: true
 
 # -- Labels of the operator's Pods.

@@ -65,7 +65,11 @@ export interface EtcdMemberStatus {
   /** The last container that answered before it was reported as started: "Pod UID/restarts". */
   readonly answeredContainer?: string;
   readonly phaseSince?: string;
+  /** The start of the timer of its replacement. Each pause of that timer moves it forward. */
   readonly unhealthySince?: string;
+  readonly timerPausedAt?: string;
+  /** The node on which it last answered. A Pod that waits for that node does not name it. */
+  readonly nodeName?: string;
   /** Configuration hash and image of the Pod with which it became unhealthy. */
   readonly failingWith?: string;
   /** Its applied index at that time, if reported. Progress in replaying resets the timer. */

@@ -29,7 +29,14 @@ const STATUS: Schema = record('Last observed state of the member.', {
     { maxLength: 80 },
   ),
   phaseSince: text('Time of the last change of phase.', { maxLength: 32 }),
-  unhealthySince: text('Time since which it has been unhealthy.', { maxLength: 32 }),
+  unhealthySince: text(
+    'Time since which it has been unhealthy, moved forward by each pause of the timer.',
+    { maxLength: 32 },
+  ),
+  timerPausedAt: text('Time since which its downtime does not count towards a replacement.', {
+    maxLength: 32,
+  }),
+  nodeName: text('Node on which it last answered.', { maxLength: 253 }),
   failingWith: text('Configuration hash and image of the Pod with which it became unhealthy.', {
     maxLength: 1100,
   }),

@@ -142,7 +142,7 @@ export class ClusterObjects {
       this.#secrets.observe(seen.cluster, signal),
       this.#logins.observe(seen.cluster, signal),
       this.#certManager.observe(seen.cluster, signal),
-      this.#store.nodes?.observe(seen.pods, signal) ?? new Map<string, never>(),
+      this.#store.nodes?.observe(seen, signal),
       findVolumeUsers(this.#store.api, seen, signal),
     ]);
     const own = foundPods.filter((pod) => pod !== undefined && isControlledBy(seen.cluster, pod));
@@ -160,7 +160,7 @@ export class ClusterObjects {
       secrets,
       logins,
       requests,
-      nodes,
+      ...nodes,
       strayPods: [...(seen.strayPods ?? []), ...users],
       pods: [...seen.pods, ...own.flatMap((pod) => pod ?? [])],
       claims: [...seen.claims, ...foundClaims.flatMap((claim) => claim ?? [])],

@@ -112,6 +112,15 @@ export class KubeApi {
     return this.#rest.request({ method: 'GET', path: pathOfPlace(place), signal });
   }
 
+  /** The first `limit` objects that match. `metadata.continue` is set if there are more. */
+  firstPage(
+    place: Place,
+    query: { readonly limit: number; readonly fieldSelector: string },
+    signal: AbortSignal,
+  ): Promise<unknown> {
+    return this.#rest.request({ method: 'GET', path: pathOfPlace(place), query, signal });
+  }
+
   /** Reads a non-resource path, such as /apis or /version. */
   getPath(path: string, signal: AbortSignal): Promise<unknown> {
     return this.#rest.request({ method: 'GET', path, signal });

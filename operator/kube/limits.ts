@@ -79,9 +79,11 @@ export const BACKUPS_LISTED_MS = 5_000;
 
 /** Zones do not change, and a Node whose Pods are ready is alive. */
 export const NODE_AGE_MS = 300_000;
-/** A Node with an unready Pod may have failed or recovered. */
+/** A Node with an unready Pod may have failed or recovered, and a roll must know of cordons. */
 export const SUSPECT_NODE_AGE_MS = 10_000;
 /** A round does without its Nodes rather than wait for them. */
 export const NODE_DEADLINE_MS = 5_000;
+/** Nodes that are searched for a free one. Each takes about 20 kB. */
+export const NODES_LISTED_MAX = 100;
 /** Kubernetes supports 5,000 Nodes. */
 export const NODES_KNOWN_MAX = 5_000;

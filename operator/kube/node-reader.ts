@@ -1,12 +1,19 @@
 // Reads the Nodes that members run on, by name. There is no informer: a large Kubernetes cluster
 // has thousands of constantly changing Nodes, and the operator may lack permission to read them. In
-// that case it relies on the Pods alone.
-import type { Pod } from '../api/kube-objects.ts';
-import type { ObservedNode } from '../model/observed.ts';
+// that case it relies on the Pods alone. While a voter is down, it also lists one page of Nodes,
+// which shows whether a replacement would find a free one.
+import { findCondition } from '../api/conditions.ts';
+import type { ObservedNode, ObservedObjects } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
-import { NODE_AGE_MS, NODE_DEADLINE_MS, NODES_KNOWN_MAX, SUSPECT_NODE_AGE_MS } from './limits.ts';
+import {
+  NODE_AGE_MS,
+  NODE_DEADLINE_MS,
+  NODES_KNOWN_MAX,
+  NODES_LISTED_MAX,
+  SUSPECT_NODE_AGE_MS,
+} from './limits.ts';
 
 const LABEL_ZONE = 'topology.kubernetes.io/zone';
 
@@ -18,30 +25,58 @@ interface Known {
   readonly isForbidden: boolean;
 }
 
+type Nodes = Pick<ObservedObjects, 'nodes' | 'listedNodes'>;
+
 export class NodeReader {
   readonly #api: KubeApi;
   /** In the order in which they were read. */
   readonly #known: Map<string, Known> = new Map();
+  /** Shared by all clusters. */
+  #listing: { readonly readAtMs: number; readonly found: Promise<Nodes> } | undefined;
 
   constructor(api: KubeApi) {
     this.#api = api;
   }
 
-  /** The Nodes of these Pods by name. Never fails: one that cannot be read is left out. */
+  /** Never fails: a Node that cannot be read is left out. */
   async observe(
-    pods: readonly Pod[],
+    { cluster, members, pods }: Pick<ObservedObjects, 'cluster' | 'members' | 'pods'>,
     signal: AbortSignal,
-  ): Promise<ReadonlyMap<string, ObservedNode>> {
+  ): Promise<Nodes> {
     const within = AbortSignal.any([signal, AbortSignal.timeout(NODE_DEADLINE_MS)]);
+    const isAtRest =
+      cluster.status?.observedGeneration === cluster.metadata.generation &&
+      findCondition(cluster.status?.conditions, 'Progressing')?.reason === 'Converged' &&
+      pods.every(({ status }) => status?.ready);
+    const names = new Set([
+      ...pods.flatMap(({ spec }) => spec.nodeName ?? []),
+      ...members.flatMap(({ status }) => status?.nodeName ?? []),
+    ]);
     const found = new Map<string, ObservedNode>();
-    const names = new Set(pods.flatMap(({ spec }) => spec.nodeName ?? []));
     await Promise.all(
       [...names].map(async (name) => {
-        const isSuspect = pods.some(({ spec, status }) => spec.nodeName === name && !status?.ready);
-        const node = await this.#look(name, isSuspect, within);
+        const node = await this.#look(name, !isAtRest, within);
         if (node !== undefined) found.set(name, node);
       }),
     );
+    const isPlaceSought =
+      pods.some(({ status }) => status?.unschedulable) ||
+      [...found.values()].some(({ isReady }) => !isReady);
+    const listed = isPlaceSought && found.size > 0 ? await this.#list(within) : {};
+    return { ...listed, nodes: new Map([...(listed.nodes ?? []), ...found]) };
+  }
+
+  #list(signal: AbortSignal): Promise<Nodes> {
+    const last = this.#listing;
+    const readAtMs = performance.now();
+    if (last !== undefined && readAtMs - last.readAtMs < SUSPECT_NODE_AGE_MS) return last.found;
+    const query = { limit: NODES_LISTED_MAX, fieldSelector: 'spec.unschedulable=false' };
+    const found = this.#api
+      .firstPage({ apiVersion: 'v1', plural: 'nodes' }, query, signal)
+      .then(decodePage, (error: unknown) =>
+        error instanceof KubeError && error.isFinal ? {} : (last?.found ?? {}),
+      );
+    this.#listing = { readAtMs, found };
     return found;
   }
 
@@ -76,8 +111,25 @@ export class NodeReader {
   }
 }
 
+function decodePage(page: unknown): Nodes {
+  const nodes = listAt(recordAt(page), 'items').map(
+    (item) => [textAt(recordAt(item, 'metadata'), 'name') ?? '', decodeNode(item)] as const,
+  );
+  const hasMore = Boolean(textAt(recordAt(page, 'metadata'), 'continue'));
+  return { nodes: new Map(nodes), listedNodes: hasMore ? 'some' : 'all' };
+}
+
 function decodeNode(raw: unknown): ObservedNode {
-  const zone = textAt(recordAt(raw, 'metadata', 'labels'), LABEL_ZONE);
+  const [labels, spec] = [recordAt(raw, 'metadata', 'labels'), recordAt(raw, 'spec')];
+  const zone = textAt(labels, LABEL_ZONE);
   const ready = listAt(recordAt(raw, 'status'), 'conditions').find(({ type }) => type === 'Ready');
-  return { isReady: ready?.['status'] === 'True', ...(zone === undefined ? {} : { zone }) };
+  const isReady = ready?.['status'] === 'True';
+  return {
+    isReady,
+    notReadySince: isReady ? undefined : textAt(ready ?? {}, 'lastTransitionTime'),
+    isCordoned: spec['unschedulable'] === true,
+    labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [key, String(value)])),
+    taints: listAt(spec, 'taints'),
+    ...(zone === undefined ? {} : { zone }),
+  };
 }

@@ -8,11 +8,13 @@ import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import type {
+  PassedOn,
   PersistentVolumeClaim,
   Pod,
   PodDisruptionBudget,
   Service,
 } from '../api/kube-objects.ts';
+import type { StringMap } from '../api/meta.ts';
 import type { InvalidSpec } from '../api/valid-spec.ts';
 import type { ObservedAuth, ObservedLogin } from './auth.ts';
 import type { ObservedRequest } from './cert-manager.ts';
@@ -203,6 +205,10 @@ export interface ObservedSource {
 
 export interface ObservedNode {
   readonly isReady: boolean;
+  readonly notReadySince?: string | undefined;
+  readonly isCordoned?: boolean;
+  readonly labels?: StringMap;
+  readonly taints?: readonly PassedOn[];
   /** Its label topology.kubernetes.io/zone. */
   readonly zone?: string;
 }
@@ -231,8 +237,10 @@ export interface ObservedObjects {
   readonly logins: ReadonlyMap<string, ObservedLogin>;
   /** cert-manager Certificates, by name. Undefined until they have been read. */
   readonly requests?: ReadonlyMap<string, ObservedRequest>;
-  /** The Pods' Nodes by name, if the operator may read them. */
+  /** The members' Nodes, if the operator may read them. While a voter is down, also others. */
   readonly nodes?: ReadonlyMap<string, ObservedNode>;
+  /** How many of the schedulable Nodes are among `nodes`; undefined if they were not listed. */
+  readonly listedNodes?: 'all' | 'some';
   /** The DNS domain of the Kubernetes cluster. */
   readonly clusterDomain: string;
   /** Set for a cluster that starts from a backup, until it has started. */

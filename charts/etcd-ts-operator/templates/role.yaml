@@ -37,7 +37,7 @@ rules:
   {{- if .Values.rbac.nodes }}
   - apiGroups: [""]
     resources: [nodes]
-    verbs: [get]
+    verbs: [get, list]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

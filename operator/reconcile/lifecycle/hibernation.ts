@@ -69,6 +69,7 @@ export function withoutMarks(member: MemberView): MemberView {
     leaveReason: _,
     unhealthySince: __,
     appliedIndex: ___,
+    timerPausedAt: ____,
     ...kept
   } = member.object.status ?? {};
   const status: EtcdMemberStatus = kept;

@@ -1,12 +1,14 @@
 // Repairs an unhealthy voter, before any scaling: recreates its Pod if that is built from an older
 // spec, and replaces the member after replacement.unhealthyAfter. With three members, removal comes
 // before addition: four with one down tolerate no more failures than three with one down.
-import { formatDuration, parseTime } from '../../api/time.ts';
+
+import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
 import { withoutMarks } from '../lifecycle/hibernation.ts';
 import { deletePod } from '../objects/pods.ts';
 import { haltRoll, hasFailedRoll, isOnUnprovenVersion } from '../rollout/failed-roll.ts';
+import { nodeWaitOf } from '../view/node-wait.ts';
 import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import {
   hasImageProblem,
@@ -18,6 +20,7 @@ import {
   isWaiting,
   withSymptom,
 } from '../view/pod-problems.ts';
+import { replacementDueMs } from '../view/replacement-timer.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
 import { canRemove } from './removal.ts';
@@ -67,7 +70,9 @@ export function replaceUnhealthy(view: ClusterView): Step | undefined {
   // Whether the others have a quorum is known from a live member list only.
   if (view.list === undefined || view.clusterId === undefined) return undefined;
   if (view.observed.joinObstacle !== undefined) return waitForUnhealthy(view);
-  const candidates = stayingVoters(view).filter((member) => isReplaceable(view, member));
+  const candidates = stayingVoters(view).filter(
+    (member) => isReplaceable(view, member) && replacementDueMs(view, member) <= view.nowMs,
+  );
   const [victim] = candidates.sort((a, b) => rank(a) - rank(b));
   if (victim === undefined) return waitForUnhealthy(view);
   if (!canRemove(view, victim)) {
@@ -90,9 +95,8 @@ export function replaceUnhealthy(view: ClusterView): Step | undefined {
   };
 }
 
+/** True if a new member could do better, once this one's time is up. */
 function isReplaceable(view: ClusterView, member: MemberView): boolean {
-  const since = parseTime(member.object.status?.unhealthySince);
-  if (since === undefined || view.nowMs - since < view.spec.unhealthyAfterMs) return false;
   if (member.isHealthy || member.isPodReady || member.isForeign) return false;
   if (isOnUnprovenVersion(view, member)) return false;
   const isSpared =
@@ -137,7 +141,24 @@ function waitForUnhealthy(view: ClusterView): Step | undefined {
   return {
     actions: [],
     reason: 'WaitingForHealth',
-    message: `waiting for ${names}`,
+    message: [`waiting for ${names}`, ...sick.flatMap((member) => outlook(view, member))].join(
+      '; ',
+    ),
     isMoving: false,
   };
+}
+
+/** Says when the member will be replaced. A time of day, unlike a countdown, needs no updates. */
+function outlook(view: ClusterView, member: MemberView): readonly string[] {
+  const { name, pod, object } = member;
+  if (object.status?.unhealthySince === undefined) return [];
+  const cause = nodeWaitOf(view, member)?.message;
+  const dueMs = replacementDueMs(view, member);
+  const isComing =
+    Number.isFinite(dueMs) && isReplaceable(view, member) && view.spec.replacementsPerHour > 0;
+  const fate = isComing
+    ? `${name} will be replaced at ${formatTime(dueMs)}`
+    : `${name} is not replaced ${pod === undefined ? 'while it has no Pod' : 'in this state'}`;
+  if (cause === undefined) return [fate];
+  return [cause, fate, `to replace it now: kubectl delete etcdmember ${name}`];
 }

@@ -3,16 +3,18 @@
 // Two fields protect data. volumeUID is written before the member's Pod is created, so that a
 // replaced volume is detected. booted is written on the member's first response, and from then on
 // the Pod is sealed.
+
 import { type EtcdMemberStatus, isLeavingPhase } from '../../api/etcd-member.ts';
 import { canonicalJson } from '../../api/hash.ts';
-import { formatTime, parseTime } from '../../api/time.ts';
+import { formatTime } from '../../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../../model/action.ts';
 import { imageToRecord } from '../backups/upgrade-backup.ts';
 import { failingWith } from '../rollout/failed-roll.ts';
 import { withoutFutureTimes } from '../view/future-times.ts';
 import { isVouched } from '../view/identity.ts';
-import { RECOVERY_MS_MIN, REPLAY_LOOK_MS } from '../view/limits.ts';
+import { REPLAY_LOOK_MS } from '../view/limits.ts';
 import { containerKey, isWaiting } from '../view/pod-problems.ts';
+import { isTimerPaused, resumedSinceMs } from '../view/replacement-timer.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 
 export type MemberRecord = Action & { readonly kind: 'patchMember' };
@@ -30,7 +32,7 @@ export function recordMembers(view: ClusterView): readonly MemberRecord[] {
 }
 
 function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus {
-  const before = member.object.status ?? {};
+  const { timerPausedAt: _paused, ...before } = member.object.status ?? {};
   const { unhealthySince: _, appliedIndex: __, image: ___, failingWith: ____, ...rest } = before;
   const { listed } = member;
   const next = nextPhase(view, member);
@@ -43,6 +45,7 @@ function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus
     ...volumeRecord(view, member),
     ...(hasBooted(view, member) ? { booted: true } : {}),
     ...startRecord(member),
+    ...nodeRecord(view, member),
     ...(image === undefined ? {} : { image }),
     ...sick,
     ...(sick.unhealthySince === undefined ? {} : { failingWith: failingWith(view, member) }),
@@ -119,7 +122,12 @@ function startRecord(member: MemberView): EtcdMemberStatus {
   return isUnreported ? { answeredContainer: containerKey(pod) } : {};
 }
 
-type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'appliedIndex'>;
+function nodeRecord(view: ClusterView, member: MemberView): EtcdMemberStatus {
+  const nodeName = member.pod?.spec.nodeName;
+  return nodeName !== undefined && hasBooted(view, member) ? { nodeName } : {};
+}
+
+type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'timerPausedAt' | 'appliedIndex'>;
 
 /**
  * Tracks since when a booted member has been neither responding nor ready. The timer does not run
@@ -129,9 +137,10 @@ type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'appliedIndex'>;
  */
 function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
   const { listed, isHealthy, isPodReady, isForeign, object } = member;
-  const { unhealthySince, appliedIndex } = object.status ?? {};
+  const { unhealthySince, timerPausedAt, appliedIndex } = object.status ?? {};
   const before: Sickness = {
     ...(unhealthySince === undefined ? {} : { unhealthySince }),
+    ...(timerPausedAt === undefined ? {} : { timerPausedAt }),
     ...(appliedIndex === undefined ? {} : { appliedIndex }),
   };
   if (isLeaving(member) || member.phase === 'Dormant') return before;
@@ -140,16 +149,14 @@ function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
   // A single failure to read the member list must not reset the timer.
   if (view.list === undefined) return before;
   if (listed === undefined || member.phase === 'Joining') return {};
-  const sinceMs = parseTime(unhealthySince);
-  return sinceMs === undefined || hasProgressed(view, member, sinceMs) || isShutOut(view, sinceMs)
-    ? unhealthyFromNow(view, member)
-    : before;
-}
-
-/** What keeps a new member out may be what ails this one, which needs time once that is over. */
-function isShutOut({ observed, spec, nowMs }: ClusterView, sinceMs: number): boolean {
-  const marginMs = Math.min(RECOVERY_MS_MIN, spec.unhealthyAfterMs / 2);
-  return observed.joinObstacle !== undefined && nowMs - sinceMs >= spec.unhealthyAfterMs - marginMs;
+  const sinceMs = resumedSinceMs(view, member);
+  const pause = isTimerPaused(view, member) && { timerPausedAt: formatTime(view.nowMs) };
+  if (sinceMs === undefined || hasProgressed(view, member, sinceMs)) {
+    return { ...unhealthyFromNow(view, member), ...pause };
+  }
+  if (pause) return { ...pause, ...before };
+  const { timerPausedAt: _, ...running } = before;
+  return { ...running, unhealthySince: formatTime(sinceMs) };
 }
 
 /** Replaying a long log may take any amount of time, as long as it makes progress. */
@@ -181,6 +188,13 @@ function recordEvent(member: MemberView, status: EtcdMemberStatus): EventText {
   }
   if (status.unhealthySince !== undefined && object.status?.unhealthySince === undefined) {
     return warning('MemberUnhealthy', `${name} does not answer and is not Ready`);
+  }
+  if (
+    status.unhealthySince !== undefined &&
+    status.timerPausedAt !== object.status?.timerPausedAt
+  ) {
+    const verb = status.timerPausedAt === undefined ? 'resumed' : 'paused';
+    return normal('PhaseChanged', `${verb} the unhealthy timer of ${name}`);
   }
   const { appliedIndex } = status;
   if (appliedIndex !== undefined && appliedIndex !== object.status?.appliedIndex) {

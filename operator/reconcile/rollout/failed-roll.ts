@@ -1,11 +1,12 @@
 // Recognizes a member that fails only under a new configuration or image. A replacement would be
 // built in the same way and fail too, after the member's good volume was deleted. So the member is
 // kept, and the roll stops until spec is corrected.
+
 import { findCondition } from '../../api/conditions.ts';
-import { parseTime } from '../../api/time.ts';
 import { warning } from '../../model/action.ts';
 import { podVersion } from '../view/outcomes.ts';
 import { isFailing, isStarting, withSymptom } from '../view/pod-problems.ts';
+import { isTimerPaused, replacementDueMs } from '../view/replacement-timer.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -32,8 +33,7 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
 /** True if the member is on an unproven version, and crashes or has exceeded its time to start. */
 export function hasFailedRoll(view: ClusterView, member: MemberView): boolean {
   if (member.isHealthy || !isOnUnprovenVersion(view, member)) return false;
-  const sinceMs = parseTime(member.object.status?.unhealthySince) ?? view.nowMs;
-  const isOverdue = view.nowMs - sinceMs >= view.spec.unhealthyAfterMs;
+  const isOverdue = !isTimerPaused(view, member) && replacementDueMs(view, member) <= view.nowMs;
   return isFailing(member) || (isOverdue && !isStarting(view, member));
 }
 

@@ -14,7 +14,7 @@ import { interference } from '../takeover/report.ts';
 import { evaluateRotation } from '../tls/ca-rotation.ts';
 import { securedCondition } from '../tls/certificates.ts';
 import { evaluateAuth } from '../users/auth.ts';
-import { evaluatePlacement } from '../view/placement.ts';
+import { evaluatePlacement, sharedNodeText } from '../view/placement.ts';
 import {
   hasFullVolume,
   hasImageProblem,
@@ -225,6 +225,6 @@ function protectedCondition(view: ClusterView): ConditionDraft {
   const misplaced = evaluatePlacement(view);
   if (misplaced !== undefined) return misplaced;
   const floor = observed.budget.spec.minAvailable;
-  const message = `drains leave at least ${floor} voters`;
+  const message = `drains leave at least ${floor} voters${sharedNodeText(view)}`;
   return { type, status: 'True', reason: 'BudgetApplied', message };
 }

@@ -9,6 +9,7 @@ const STARTS: ReadonlySet<string> = new Set([
   'since',
   'phaseSince',
   'unhealthySince',
+  'timerPausedAt',
   'fullSince',
   'compacted',
   'defragmentedAt',

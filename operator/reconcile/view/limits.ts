@@ -190,8 +190,13 @@ export const HASH_BYTES_PER_SECOND: number = 25 * 1024 ** 2;
 /** A pause of writes up to this is like a change of leader, and is below etcd's shortest lease. */
 export const HASH_PAUSE_MS_MAX = 1_000;
 
-/** What an unhealthy member gets to reconnect and turn ready once new members could join again. */
-export const RECOVERY_MS_MIN = 120_000;
+/**
+ * In multiples of replacement.unhealthyAfter, the wait for a cordoned node that is not known to be
+ * alive. The default half hour covers a reboot with a firmware update.
+ */
+export const CORDONED_NODE_WAIT_FACTOR = 6;
+/** The same for a node that went down without a cordon, while no other is free: a slow reboot. */
+export const LAST_NODE_WAIT_FACTOR = 3;
 
 /** A condition outlasts a late response or two, but no more than the status may be old. */
 export const CONDITION_AGE_MS_MAX = 30_000;

@@ -26,10 +26,22 @@ export function evaluatePlacement(view: ClusterView): ConditionDraft | undefined
     const crowded = voters.find((member) => sharing(view, member, domainOf) >= fatal);
     if (crowded === undefined) continue;
     const count = `${sharing(view, crowded, domainOf)} of ${voters.length} voters`;
-    const message = `${count} are ${where} ${domainOf(view, crowded)}: its loss would take the quorum`;
+    const message = `${count} are ${where} ${domainOf(view, crowded)}: its loss would take the quorum${moveAdvice(view, crowded, domainOf)}`;
     return { type: 'Protected', status: 'False', reason, message };
   }
   return undefined;
+}
+
+/** For the message of Protected: voters that share a node, although its loss leaves a quorum. */
+export function sharedNodeText(view: ClusterView): string {
+  const crowded = votersOf(view).find((member) => sharing(view, member, nodeOf) > 1);
+  if (crowded === undefined) return '';
+  return `; voters share the node ${nodeOf(view, crowded)}${moveAdvice(view, crowded, nodeOf)}`;
+}
+
+function moveAdvice({ context }: ClusterView, { name }: MemberView, domainOf: DomainOf): string {
+  const place = domainOf === nodeOf ? 'node' : 'zone';
+  return `. Once another ${place} is free, move one: kubectl delete etcdmember ${name} -n ${context.namespace}`;
 }
 
 /** The position of the member's zone in spec.leadership.preferredZones. Other zones come last. */

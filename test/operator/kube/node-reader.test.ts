@@ -14,12 +14,17 @@ function podOn(nodeName: string): Pod {
   return { spec: { nodeName }, status: { ready: true } } as Pod;
 }
 
+function objectsOf(pods: readonly Pod[], members = []) {
+  return { cluster: { metadata: {} }, members, pods };
+}
+
 function readerOf(answer: (name: string) => unknown, asked: string[] = []): NodeReader {
   const get = async ({ name = '' }: Place): Promise<unknown> => {
     asked.push(name);
     return answer(name);
   };
-  return new NodeReader({ get } as unknown as KubeApi);
+  const firstPage = async (): Promise<unknown> => answer('');
+  return new NodeReader({ get, firstPage } as unknown as KubeApi);
 }
 
 it('reads each Node once', async () => {
@@ -31,12 +36,12 @@ it('reads each Node once', async () => {
     }),
     asked,
   );
-  const nodes = await reader.observe(['a', 'a', 'b'].map(podOn), signal);
-  expect(Object.fromEntries(nodes)).toEqual({
+  const { nodes } = await reader.observe(objectsOf(['a', 'a', 'b'].map(podOn)), signal);
+  expect(Object.fromEntries(nodes)).toMatchObject({
     a: { isReady: true, zone: 'east' },
     b: { isReady: false },
   });
-  await reader.observe([podOn('a')], signal);
+  await reader.observe(objectsOf([podOn('a')]), signal);
   expect(asked).toEqual(['a', 'b']);
 });
 
@@ -47,6 +52,25 @@ it.each([
 ])('takes status %i for no answer, not for a lost node', async (status, requests) => {
   const asked: string[] = [];
   const reader = readerOf(() => Promise.reject(new KubeError('no', { status })), asked);
-  for (const _ of [1, 2]) expect((await reader.observe([podOn('a')], signal)).size).toBe(0);
+  for (const _ of [1, 2])
+    expect((await reader.observe(objectsOf([podOn('a')]), signal)).nodes.size).toBe(0);
   expect(asked).toHaveLength(requests);
+});
+
+const items = [{ metadata: { name: 'b' } }];
+
+it.each([
+  ['all', () => ({ items }), ['b', 'a']],
+  ['some', () => ({ items, metadata: { continue: 'more' } }), ['b', 'a']],
+  [undefined, () => Promise.reject(new KubeError('no', { status: 403 })), ['a']],
+])('reads the last Node of a waiting member, and lists %s others', async (listed, page, names) => {
+  const reader = readerOf((name) => (name === '' ? page() : { spec: { unschedulable: true } }));
+  const pending = { spec: {}, status: { unschedulable: true } };
+  const objects = objectsOf([pending], [{ status: { nodeName: 'a' } }]);
+  const { nodes, listedNodes } = await reader.observe(objects, signal);
+  expect([listedNodes, [...nodes.keys()], nodes.get('a').isCordoned]).toEqual([
+    listed,
+    names,
+    true,
+  ]);
 });
