@@ -1,6 +1,9 @@
 // Keeps names that time out from delaying the lookups of others. The system's resolver blocks one
 // of Node's few threads for as long as DNS is silent, and cannot be canceled. It therefore gets one
 // name at a time, and a name that has waited is asked of DNS directly, without a thread.
+//
+// Dialing the addresses of Pods would not replace this: the source of a takeover has only names,
+// and the test of whether a new member could join has to use DNS.
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -51,13 +54,15 @@ function isolated(
   let systemIsFree: Promise<unknown> = Promise.resolve();
   const start: Lookup = (host, options) =>
     new Promise((resolve, reject) => {
-      let isDirect = false;
+      let [isDirect, isSystemAsked] = [false, false];
       const timer = setTimeout(() => {
         isDirect = true;
-        direct(host, options).then(resolve, reject);
+        // The system may know more sources and wait longer, so only its own failure counts.
+        direct(host, options).then(resolve, (error: unknown) => isSystemAsked || reject(error));
       }, SYSTEM_LOOKUP_PATIENCE_MS);
       const ask = async (): Promise<void> => {
         if (isDirect) return;
+        isSystemAsked = true;
         await system(host, options).then(resolve, reject);
         clearTimeout(timer);
       };
@@ -85,16 +90,20 @@ async function askDns(host: string, { family }: LookupOptions): Promise<readonly
     timeout: DNS_QUERY_TIMEOUT_MS,
     tries: DNS_QUERY_TRIES,
   });
+  // As in glibc, the search goes on after SERVFAIL. After another failure, only the plain name is
+  // still tried.
+  const failures: unknown[] = [];
   for (const name of namesToTry(host)) {
+    if (name !== host && failures.some((code) => code !== 'ESERVFAIL')) continue;
     const answers = await Promise.allSettled(
       families.map((each) => (each === 4 ? resolver.resolve4(name) : resolver.resolve6(name))),
     );
     const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
     if (found.length > 0) return found.map(described);
-    if (answers.some((each) => each.status === 'rejected' && !NO_SUCH_NAME.has(each.reason.code)))
-      throw lookupError('EAI_AGAIN', host);
+    const codes = answers.flatMap((each) => (each.status === 'rejected' ? each.reason.code : []));
+    failures.push(...codes.filter((code) => !NO_SUCH_NAME.has(code)));
   }
-  return [];
+  throw lookupError(failures.length > 0 ? 'EAI_AGAIN' : 'ENOTFOUND', host);
 }
 
 function namesToTry(host: string): readonly string[] {
