@@ -16,8 +16,8 @@ export const ETCD_DEFAULT_QUOTA = '0';
 export function defaultQuota(cluster: EtcdCluster): string | undefined {
   const { spec, status } = cluster;
   if (hasOwnQuota(cluster) || status?.defaultQuota === ETCD_DEFAULT_QUOTA) return undefined;
-  const { restore, takeover, adoptVolumes = false } = spec.bootstrap ?? {};
-  const startsEmpty = (restore ?? takeover) === undefined && !adoptVolumes;
+  const { restore, takeover } = spec.bootstrap ?? {};
+  const startsEmpty = (restore ?? takeover) === undefined;
   if (status?.defaultQuota !== undefined || status?.clusterID !== undefined || !startsEmpty)
     return status?.defaultQuota;
   const bytes = quotaFor(parseQuantity(spec.storage?.size ?? DEFAULTS.storageSize) ?? 0);

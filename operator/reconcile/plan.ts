@@ -76,7 +76,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
   const context = {
     ...clusterContext(cluster, spec, target.version, observed.clusterDomain),
     endsStreamsByDefault: endsStreamsByDefault(observed),
-    defaultQuotaMode: defaultQuotaModeOf(cluster, observed.pods),
+    defaultQuotaMode: defaultQuotaModeOf(cluster, observed.pods, observed.claims),
   };
   const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);

@@ -18,12 +18,20 @@ function settled(spec) {
 
 it.each([
   [{}, ['in-use']],
+  [{ bootstrap: { adoptVolumes: true } }, ['in-use']],
   [{ options: { quotaMode: 'size' } }, []],
   [{ options: { extraArgs: ['--quota-mode=size'] } }, []],
 ])('a new cluster of %j has the variable %j', (spec, values) => {
   const [pod] = settled(spec).api.pods.values();
   const variables = pod.spec.containers[0].env.filter(({ name }) => name === 'ETCD_QUOTA_MODE');
   expect(variables.map(({ value }) => value)).toEqual(values);
+});
+
+it('gives an empty cluster with adoptVolumes a fitting quota, and its volumes keep the mode', () => {
+  const spec = { storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } };
+  const { pods, claims } = settled(spec).observe(0);
+  expect(pods[0].spec.containers[0].args).toContain(`--quota-backend-bytes=${2 ** 29}`);
+  expect(defaultQuotaModeOf({ spec }, [], claims)).toBe('in-use');
 });
 
 it('gives no default to a cluster with data, and keeps one whose status is lost', () => {
@@ -34,7 +42,7 @@ it('gives no default to a cluster with data, and keeps one whose status is lost'
     defaultQuotaModeOf({ spec: {}, status: { clusterID: '1', defaultQuotaMode: 'in-use' } }, []),
     defaultQuotaModeOf({ spec: {} }, old),
     defaultQuotaModeOf({ spec: {}, status: { clusterID: '1' } }, []),
-    defaultQuotaModeOf({ spec: { bootstrap: { adoptVolumes: true } } }, []),
+    defaultQuotaModeOf({ spec: { bootstrap: { adoptVolumes: true } } }, [], old),
     defaultQuotaModeOf({ spec: { bootstrap: { takeover: {} } } }, []),
   ]).toEqual(['in-use', 'in-use', undefined, undefined, undefined, undefined]);
 });
