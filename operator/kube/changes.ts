@@ -93,6 +93,8 @@ async function changeNamed(
     case 'patchMember':
       return await writeMemberStatus(writer, ref, change);
     case 'releaseMember':
+      // Deleted first, so that a member of a live cluster never lacks its finalizer.
+      if (change.isKept !== true) await writer.delete('EtcdMember', ref);
       return await releaseMember(writer, ref);
     case 'growClaim': {
       const requests = { storage: change.size };
@@ -162,9 +164,7 @@ async function writeMemberStatus(
   });
 }
 
-/** Deletes the object first, so that a live object never loses its finalizer. */
 async function releaseMember(writer: ObjectWriter, ref: ObjectRef): Promise<void> {
-  await writer.delete('EtcdMember', ref);
   const current = await writer.read('EtcdMember', ref);
   const finalizers = current?.metadata.finalizers ?? [];
   if (current === undefined || !finalizers.includes(MEMBER_FINALIZER)) return;

@@ -15,7 +15,7 @@ import type { EventRecorder } from './event-recorder.ts';
 import { KubeError } from './kube-error.ts';
 import type { LoginSecrets } from './login-secrets.ts';
 import type { ObjectStore } from './object-store.ts';
-import { adoptObject, findVolumeUsers, isStrayPod } from './orphans.ts';
+import { adoptObject, findVolumeUsers, isStrayPod, withLiveDeletion } from './orphans.ts';
 import { StrayMembers } from './stray-members.ts';
 import type { TlsSecrets } from './tls-secrets.ts';
 
@@ -122,8 +122,9 @@ export class ClusterObjects {
    * caches lack are therefore read by name, or a volume would count as lost with its data. Secrets
    * are always read by name. Throws if the API server fails to respond.
    */
-  async complete(seen: ObservedObjects, signal: AbortSignal): Promise<ObservedObjects> {
+  async complete(cached: ObservedObjects, signal: AbortSignal): Promise<ObservedObjects> {
     const writer = this.#store.writer(signal);
+    const seen = await withLiveDeletion(writer, cached);
     const known = new Set([...seen.pods, ...seen.claims].map(({ metadata }) => metadata.name));
     // Hibernating members have no Pod.
     const awake = seen.members.filter(({ status }) => status?.phase !== 'Dormant');

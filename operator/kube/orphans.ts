@@ -1,6 +1,7 @@
 // Finds and adopts objects that an earlier cluster of the same name left, or that a backup tool
 // restored without their owner. The planner decides when (earlier-cluster.ts). An object is adopted
 // only if it has no owner and carries the operator's labels for this cluster.
+
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
 import type { Pod } from '../api/kube-objects.ts';
 import { LABEL_CLUSTER_UID, LABEL_MEMBER, LABEL_RELEASED } from '../api/labels.ts';
@@ -10,6 +11,7 @@ import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { isOrphanOf } from './name-holder.ts';
 import type { ObjectStore } from './object-store.ts';
+import type { ObjectWriter } from './object-writer.ts';
 import { RESOURCES } from './resource.ts';
 
 const PLACES = {
@@ -43,6 +45,28 @@ export async function adoptObject(
   };
   const answer = await api.patch(place, { metadata }, signal);
   if (objectKind === 'Pod') caches.Pod.put(RESOURCES.Pod.decode(answer));
+}
+
+/**
+ * Each cache follows a deletion with --cascade=orphan at its own pace. With a stale EtcdCluster the
+ * operator would own its Pods again, and with stale EtcdMembers it would take the deletion for an
+ * ordinary one. Either would stop the members, so both are read live when in doubt.
+ */
+export async function withLiveDeletion(
+  writer: ObjectWriter,
+  seen: ObservedObjects,
+): Promise<ObservedObjects> {
+  const { cluster, members, strayPods = [], headlessService, clientService } = seen;
+  if (cluster.metadata.deletionTimestamp !== undefined) {
+    const live = members.map(({ metadata }) => writer.find('EtcdMember', metadata));
+    return { ...seen, members: (await Promise.all(live)).flatMap((member) => member ?? []) };
+  }
+  const ownsAll = strayPods.length === 0 && headlessService && clientService;
+  if (ownsAll || cluster.status?.clusterID === undefined) return seen;
+  const { metadata } = (await writer.find('EtcdCluster', cluster.metadata)) ?? cluster;
+  if (metadata.deletionTimestamp === undefined || metadata.uid !== cluster.metadata.uid)
+    return seen;
+  return await withLiveDeletion(writer, { ...seen, cluster: { ...cluster, metadata } });
 }
 
 /** True for a member Pod without an owner, or owned by another cluster of this name. */

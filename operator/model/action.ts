@@ -46,8 +46,8 @@ type Act =
        */
       readonly isFence?: true;
     } & Named)
-  /** Deletes the object and removes its finalizer. */
-  | ({ readonly kind: 'releaseMember' } & Named)
+  /** Removes the object's finalizer, and deletes it unless `isKept`. */
+  | ({ readonly kind: 'releaseMember'; readonly isKept?: true } & Named)
   | { readonly kind: 'createClaim'; readonly claim: PersistentVolumeClaim }
   | ({ readonly kind: 'growClaim'; readonly size: string } & Named)
   | ({

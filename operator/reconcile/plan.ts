@@ -18,8 +18,8 @@ import { defaultQuotaModeOf } from '../specs/quota-mode.ts';
 import { noteArchive } from './backups/archive.ts';
 import { CONCERNS } from './concerns.ts';
 import { MEANWHILE, underInvalidSpec } from './last-valid.ts';
-import { deleteCluster } from './lifecycle/deletion.ts';
-import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
+import { deleteCluster, isOrphaning } from './lifecycle/deletion.ts';
+import { adoptLate, continuedPods, settleEarlier } from './lifecycle/earlier-cluster.ts';
 import { answerRecoveryRequest } from './lifecycle/recovery.ts';
 import { reconcileRestoreObjects } from './lifecycle/restore-fetch.ts';
 import { hibernatedForRestore } from './lifecycle/restore-in-place.ts';
@@ -73,10 +73,11 @@ export function plan(seen: Observed, nowMs: number): Plan {
     target,
     observed,
   );
+  const pods = continuedPods(observed);
   const context = {
     ...clusterContext(cluster, spec, target.version, observed.clusterDomain),
-    endsStreamsByDefault: endsStreamsByDefault(observed),
-    defaultQuotaMode: defaultQuotaModeOf(cluster, observed.pods, observed.claims),
+    endsStreamsByDefault: endsStreamsByDefault({ ...observed, pods }),
+    defaultQuotaMode: defaultQuotaModeOf(cluster, pods, observed.claims),
   };
   const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);
@@ -118,13 +119,16 @@ interface Decision {
 function decide(view: ClusterView, versionProblem: string | undefined): Decision {
   const { cluster, spec } = view;
   if (spec.paused) return onlyStep(idle('Paused', 'spec.paused is set'));
-  const deletion = holdsDeletion(view) ? undefined : deleteCluster(view);
+  const deletion = holdsDeletion(view) && !isOrphaning(view) ? undefined : deleteCluster(view);
   if (deletion !== undefined) return onlyStep(deletion);
   const { invalidSpec } = view.observed;
   if (invalidSpec?.fallback === 'none') return onlyStep(idle('InvalidSpec', invalidSpec.problems));
   if (cluster.metadata.finalizers?.includes(CLUSTER_FINALIZER) !== true)
     return onlyStep(addFinalizer());
   const earlier = settleEarlier(view);
+  // Adoption changes a label of running Pods, so the Services first stop selecting by that label.
+  if (earlier?.reason === 'Adopting')
+    return { ...onlyStep(earlier), upkeep: reconcileServices(view) };
   if (earlier !== undefined) return onlyStep(earlier);
   const records = recordMembers(view);
   const upkeep = [

@@ -3,16 +3,19 @@
 
 import { defaultQuota, ETCD_DEFAULT_QUOTA } from '../api/default-quota.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
-import { quantityOf } from '../api/quantity.ts';
+import type { Pod } from '../api/kube-objects.ts';
+import { claimName } from '../api/names.ts';
+import { parseQuantity, quantityOf } from '../api/quantity.ts';
+import { formatTime } from '../api/time.ts';
 import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
-import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
+import { continuedPods, withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
 import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
 import { withSourceList } from './view/source.ts';
 
 export function prepare(seen: Observed, nowMs: number): Observed {
   const valid = seen.invalidSpec === undefined ? withValidSpec(seen.cluster) : seen;
-  const status = withQuotaOfPods(valid.cluster, seen);
+  const status = withGrownSizes(withQuotaOfPods(valid.cluster, seen), seen, nowMs);
   const timely = status === undefined ? {} : { status: withoutFutureTimes(status, nowMs) };
   return withoutRestoredMembers({
     ...withSourceList(seen),
@@ -32,10 +35,32 @@ function withQuotaOfPods(
   const hasRun = [pods, started, claims, strayPods, strayMembers].some(({ length }) => length > 0);
   if (!hasRun || status?.defaultQuota !== undefined || defaultQuota(cluster) === undefined)
     return status;
-  const args = [...pods, ...strayPods].flatMap(({ spec }) => spec.containers[0]?.args ?? []);
-  const bytes = /--quota-backend-bytes=(\d+)/.exec(args.join(' '))?.[1];
-  return {
-    ...status,
-    defaultQuota: bytes === undefined ? ETCD_DEFAULT_QUOTA : quantityOf(Number(bytes)),
-  };
+  const bytes = quotaBytesOf([...pods, ...strayPods]);
+  return { ...status, defaultQuota: bytes === 0 ? ETCD_DEFAULT_QUOTA : quantityOf(bytes) };
+}
+
+/** The sizes that storage.autoGrow had reached are lost with the status. Adopted Pods show them. */
+function withGrownSizes(
+  status: EtcdClusterStatus | undefined,
+  seen: Observed,
+  nowMs: number,
+): EtcdClusterStatus | undefined {
+  const adopted = continuedPods(seen).filter((pod) => !seen.pods.includes(pod));
+  const isGrowing = seen.cluster.spec.storage?.autoGrow !== undefined;
+  if (!isGrowing || adopted.length === 0 || status?.grown !== undefined) return status;
+  const sizes = seen.claims
+    .filter((claim) => adopted.some((pod) => claimName(pod.metadata.name) === claim.metadata.name))
+    .map(({ spec }) => parseQuantity(spec.resources.requests.storage) ?? 0);
+  const size = quantityOf(sizes.length === 0 ? 0 : Math.min(...sizes));
+  const quotaBackendBytes = quantityOf(quotaBytesOf(adopted));
+  return { ...status, grown: { size, quotaBackendBytes, since: formatTime(nowMs) } };
+}
+
+/** The largest quota of these Pods; 0 if none has the flag. */
+function quotaBytesOf(pods: readonly Pod[]): number {
+  const args = pods.flatMap(({ spec }) => spec.containers[0]?.args ?? []);
+  return Math.max(
+    0,
+    ...args.map((arg) => Number(/^--quota-backend-bytes=(\d+)/.exec(arg)?.[1] ?? 0)),
+  );
 }

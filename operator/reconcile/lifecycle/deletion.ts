@@ -1,22 +1,58 @@
 // Deletes a cluster: Pods, then volumes if the retention policy says so, then EtcdMembers, then the
 // finalizer. Makes no calls to etcd, so that a cluster without a quorum can be deleted too.
+// A deletion with --cascade=orphan removes only finalizers; earlier-cluster.ts adopts the rest.
+
 import { LABEL_CLUSTER_UID } from '../../api/labels.ts';
 import { CLUSTER_FINALIZER, MEMBER_FINALIZER, memberOfClaim } from '../../api/names.ts';
 import { type Action, normal } from '../../model/action.ts';
 import { deletePod } from '../objects/pods.ts';
+import { isOfCluster } from '../view/identity.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
+import { hasOwner } from './earlier-cluster.ts';
 import { removeFetchPods } from './restore-fetch.ts';
 import { markForAdoption } from './restore-volumes.ts';
+
+/** The API server's mark of a deletion that leaves the dependents. */
+const ORPHAN_FINALIZER = 'orphan';
 
 export function deleteCluster(view: ClusterView): Step | undefined {
   const { cluster } = view;
   if (cluster.metadata.deletionTimestamp === undefined) return undefined;
   if (cluster.metadata.finalizers?.includes(CLUSTER_FINALIZER) !== true) return step([], 'gone');
-  const stage = stopPods(view) ?? deleteVolumes(view) ?? markVolumes(view) ?? releaseMembers(view);
+  const stage = isOrphaning(view)
+    ? leaveMembers(view)
+    : (stopPods(view) ?? deleteVolumes(view) ?? markVolumes(view) ?? releaseMembers(view));
   if (stage !== undefined) return stage;
   const event = normal('FinalizerRemoved', 'removed the finalizer of the operator');
   return step([{ kind: 'removeFinalizer', event }], 'letting go');
+}
+
+/**
+ * The garbage collector removes its finalizer as soon as it has removed the owner references, often
+ * before the operator has looked. EtcdMembers without an owner are then the only evidence.
+ */
+export function isOrphaning({ cluster, observed, context }: ClusterView): boolean {
+  if (cluster.metadata.finalizers?.includes(ORPHAN_FINALIZER) === true) return true;
+  const { members, strayMembers = [], claims } = observed;
+  const names = claims
+    .filter((claim) => isOfCluster(claim, context))
+    .map(({ metadata }) => memberOfClaim(metadata));
+  const all = [...members, ...strayMembers.filter(({ metadata }) => names.includes(metadata.name))];
+  // One may have lost its owner by an edit, or have been created after the collector's work.
+  const orphans = all.filter(({ metadata }) => !hasOwner(metadata));
+  return orphans.length > 0 && 2 * orphans.length >= all.length;
+}
+
+/** Without an EtcdCluster these finalizers would stay, and block the namespace's deletion. */
+function leaveMembers({ observed: { members, strayMembers = [] } }: ClusterView): Step | undefined {
+  const actions = [...members, ...strayMembers]
+    .filter(({ metadata }) => metadata.finalizers?.includes(MEMBER_FINALIZER) === true)
+    .map(({ metadata: { name, uid = '' } }): Action => {
+      const event = normal('FinalizerRemoved', `${name} keeps running without its EtcdCluster`);
+      return { kind: 'releaseMember', name, uid, isKept: true, event };
+    });
+  return actions.length > 0 ? step(actions, 'leaving the members running') : undefined;
 }
 
 /**

@@ -53,6 +53,12 @@ export function withoutRestoredMembers(observed: Observed): Observed {
   };
 }
 
+/** The Pods whose settings the cluster continues: its own, and those that it is about to adopt. */
+export function continuedPods({ cluster, pods, strayPods = [] }: Observed): readonly Pod[] {
+  if (cluster.status?.clusterID !== undefined) return pods;
+  return [...pods, ...strayPods.filter((pod) => isStaying(pod) && !hasOwner(pod.metadata))];
+}
+
 /** A step that is taken alone, before anything else is written. */
 export function settleEarlier(view: ClusterView): Step | undefined {
   const { strayPods: pods = [], strayMembers: members = [] } = view.observed;
@@ -258,6 +264,6 @@ function isStaying({ metadata }: { readonly metadata: ObjectMeta }): boolean {
   return metadata.deletionTimestamp === undefined;
 }
 
-function hasOwner({ ownerReferences = [] }: ObjectMeta): boolean {
+export function hasOwner({ ownerReferences = [] }: ObjectMeta): boolean {
   return ownerReferences.some(({ controller }) => controller === true);
 }

@@ -11,6 +11,7 @@ import { withAppliedHash } from '../../specs/applied-hash.ts';
 import { buildClientService } from '../../specs/client-service.ts';
 import { buildHeadlessService } from '../../specs/headless-service.ts';
 import { buildBudget } from '../../specs/pdb.ts';
+import { continuedPods } from '../lifecycle/earlier-cluster.ts';
 import { votersOf } from '../view/source.ts';
 import type { ClusterView } from '../view/view.ts';
 import { lostFields } from './field-ownership.ts';
@@ -41,7 +42,7 @@ function narrowed(
   selector: StringMap,
   seen: StringMap | undefined,
 ): StringMap | undefined {
-  const isLabelled = observed.pods.every(
+  const isLabelled = continuedPods(observed).every(
     ({ metadata }) =>
       metadata.labels?.[LABEL_CLUSTER_UID] === context.uid ||
       metadata.deletionTimestamp !== undefined,
