@@ -28,7 +28,7 @@ data:
     end
 
     -- Each member is away for a moment during a roll, which must not fail a sync.
-    local passing = { MemberUnhealthy = true, MemberUnreachable = true }
+    local passing = { MemberUnhealthy = true, MemberUnreachable = true, MembersMissing = true }
     if degraded.status == "True" and not passing[degraded.reason] then
       return health("Degraded", degraded)
     end

@@ -72,7 +72,7 @@ export const CONDITION_REASONS = {
   ScalingOut: 'A member is being added: as a learner first, as a voter once it has caught up.',
   ScalingIn: 'A member is being removed.',
   VolumesAmbiguous:
-    'bootstrap.adoptVolumes is set, and there are volumes of more than one earlier cluster of this name. Delete the unwanted ones.',
+    'bootstrap.adoptVolumes is set, and there are volumes of more than one earlier cluster of this name. The message lists them by age, with the commands that delete them.',
   TakingOver: 'A takeover is checking the source, adding members, handing over or aborting. Wait.',
   TakeoverWaiting: 'A takeover waits for you; the message names the next step.',
   TakeoverBlocked: 'A takeover cannot go on; the message names each obstacle and its remedy.',
@@ -127,7 +127,7 @@ export const CONDITION_REASONS = {
   VersionSkew:
     'spec.version is not a step etcd allows from what is running: at most one minor up or down, and down only from 3.6 on. Change spec.version.',
   WaitingForHealth:
-    'The next step would cause quorum loss or needs every voter healthy; it is taken when they are.',
+    'The next step would cause quorum loss or needs every voter healthy; it is taken when they are. A roll also waits for members that are short of space or on a cordoned node. For a member that is down, the message says when it will be replaced, or that it waits for its node.',
   JoinDeadlineExceeded:
     'A learner did not catch up in time and was removed. The operator retries with backoff; check the Pod (image, scheduling, volume).',
   ReplacementCannotJoin:
@@ -137,7 +137,7 @@ export const CONDITION_REASONS = {
   ImageUnavailable:
     'The image cannot be pulled. Correct spec.image or spec.version; a new member would not help.',
   PodRefused:
-    'The API server refuses the Pod that the specification describes; the message has its error. This was a dry run: no running Pod was deleted. Correct the specification, or what refuses it (a quota, a policy, a webhook).',
+    'The API server refuses the Pod that the specification describes; the message has its error. The members keep running with the former spec. Correct the specification, or what refuses it (a quota, a policy, a webhook).',
   // Applied
   AllApplied: 'Nothing was refused, and nothing is being reverted. Nothing to do.',
   NameTaken:
@@ -150,6 +150,8 @@ export const CONDITION_REASONS = {
   AllHealthy: 'No member has a problem.',
   MemberUnhealthy:
     'A member does not answer or is not ready; it is replaced after replacement.unhealthyAfter.',
+  MembersMissing:
+    'The cluster has fewer voters than spec.replicas, because a member is being replaced or a new one is refused. Progressing has the next step.',
   MemberUnreachable:
     'A member is ready for Kubernetes but does not answer the operator. It is not replaced: unreachable is not dead.',
   VolumeNotEmpty:
@@ -179,7 +181,7 @@ export const CONDITION_REASONS = {
   // Protected
   BudgetApplied: 'The budget is in place.',
   QuorumOnOneNode:
-    'The loss of one node would take the quorum. Add nodes, and delete a Pod there, or its EtcdMember if the volume is bound to the node; pod.antiAffinity: Required prevents this.',
+    'The loss of one node would take the quorum. Add a node, and run the command in the message. If the volume can follow its Pod, deleting the Pod is enough; pod.antiAffinity: Required prevents this.',
   QuorumInOneZone:
     'The loss of one zone would take the quorum. With nodes in three zones, set replacement.rolloutAfter to spread the members anew; with fewer zones this cannot be avoided.',
   BudgetDisabled: 'disruption.podDisruptionBudget is Disabled.',
@@ -290,6 +292,8 @@ export const EVENT_REASONS = {
   BudgetApplied: 'The PodDisruptionBudget was created or changed.',
   BudgetDeleted: 'The PodDisruptionBudget was deleted.',
   AlarmDisarmed: 'An alarm was disarmed: its member is gone, or has space again.',
+  VolumeFull:
+    'A member raised the NOSPACE alarm for its volume, while the database is below its quota: writes are refused.',
   DatabaseFull:
     'A member raised the NOSPACE alarm: writes are refused. The message names the largest prefixes.',
   Compacted: 'The history of the keys was compacted.',

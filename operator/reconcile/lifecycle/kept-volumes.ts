@@ -30,7 +30,7 @@ export function keptText(view: ClusterView): string {
 export function noteKept(view: ClusterView): readonly Action[] {
   const names = keptVolumes(view).map(({ metadata }) => metadata.name);
   if (names.length === 0) return [];
-  const how = 'to use them, delete this EtcdCluster and create it with bootstrap.adoptVolumes';
+  const how = `to use them, delete this EtcdCluster, then its own volumes (${deletionOf(view, view.context.uid)}), and create it with bootstrap.adoptVolumes`;
   const event = warning('VolumesKept', `starting empty, without using ${names.join(', ')}; ${how}`);
   return [{ kind: 'recordEvent', event }];
 }
@@ -40,10 +40,13 @@ export function adoptVolumes(view: ClusterView): Step | undefined {
   if (kept.length === 0) return undefined;
   const clusters = new Set(kept.map(({ metadata }) => metadata.labels?.[LABEL_CLUSTER_UID]));
   if (clusters.size > 1) {
-    const names = kept.map(
-      ({ metadata: { name, labels } }) => `${name} of ${labels?.[LABEL_CLUSTER_UID]}`,
-    );
-    const message = `volumes of several earlier clusters exist; delete the unwanted ones: ${names.join(', ')}`;
+    const sets = [...clusters].map((uid = '') => {
+      const own = kept.filter(({ metadata }) => metadata.labels?.[LABEL_CLUSTER_UID] === uid);
+      const [created] = own.map(({ metadata }) => metadata.creationTimestamp).sort();
+      const names = own.map(({ metadata }) => metadata.name).join(', ');
+      return `created ${created}: ${names} (${deletionOf(view, uid)})`;
+    });
+    const message = `volumes of several earlier clusters exist; delete all but one set. Oldest first: ${sets.sort().join('; ')}`;
     return { actions: [], reason: 'VolumesAmbiguous', message, isMoving: false };
   }
   const actions = kept.map(({ metadata: { name, uid = '' } }): Action => {
@@ -52,4 +55,8 @@ export function adoptVolumes(view: ClusterView): Step | undefined {
     return { kind: 'labelClaim', name, uid, labels, event };
   });
   return { actions, reason: 'Creating', message: `taking over ${kept.length} volumes` };
+}
+
+function deletionOf({ context }: ClusterView, clusterUid: string): string {
+  return `kubectl delete pvc -n ${context.namespace} -l ${LABEL_CLUSTER_UID}=${clusterUid}`;
 }

@@ -1,6 +1,6 @@
 // Computes the conditions, on every path, from the same view that the actions were planned on.
 
-import type { ConditionDraft } from '../../api/conditions.ts';
+import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { evaluateArchive } from '../backups/archive.ts';
@@ -55,7 +55,7 @@ export function judge(
     available,
     progressing,
     applied,
-    degradedCondition(view),
+    degradedCondition(view, applied),
     protectedCondition(view),
     ...optional.flatMap((condition) => condition ?? []),
   ];
@@ -76,11 +76,13 @@ function availableCondition(view: ClusterView, clusterId: string | undefined): C
     );
   }
   if (view.list !== undefined && clusterId !== undefined) {
+    const alarm = view.observed.alarms?.[0]?.type;
+    const refusal = alarm === undefined ? '' : `; writes are refused: the alarm ${alarm} is raised`;
     // A list read from the leader proves a quorum, regardless of individual members' status.
     return draft(
       'True',
       'QuorumHealthy',
-      `${counts.healthy} of ${counts.voters} voters are healthy`,
+      `${counts.healthy} of ${counts.voters} voters are healthy${refusal}`,
     );
   }
   const isAsleep = members.every(({ phase }) => phase === 'Dormant');
@@ -149,7 +151,7 @@ function readyCondition(
 }
 
 /** A condition has only one reason, so it reports the most severe problem. */
-function degradedCondition(view: ClusterView): ConditionDraft {
+function degradedCondition(view: ClusterView, applied: ConditionDraft): ConditionDraft {
   const { members, observed } = view;
   const inUse = members.filter((member) => member.phase !== 'Dormant' && !isLeaving(member));
   const voters = inUse.filter((member) => !isJoining(member));
@@ -185,7 +187,10 @@ function degradedCondition(view: ClusterView): ConditionDraft {
         reason === 'VolumeNotGrown' ? whyNotGrown(member) : withSymptom(view, member),
       )
       .join(', ');
-    return { type: 'Degraded', status: 'True', reason, message: names };
+    // A failed expansion is often the cause of the worse problem, or prevents its remedy.
+    const small = reason === 'VolumeNotGrown' ? [] : notGrown(view).map(whyNotGrown);
+    const message = small.length === 0 ? names : `${names}; VolumeNotGrown: ${small.join(', ')}`;
+    return { type: 'Degraded', status: 'True', reason, message };
   }
   const fight = interference(view);
   if (fight !== undefined) return { type: 'Degraded', status: 'True', ...fight };
@@ -197,7 +202,30 @@ function degradedCondition(view: ClusterView): ConditionDraft {
     const urls = view.unknownMembers.flatMap((entry) => entry.peerUrls).join(', ');
     return { type: 'Degraded', status: 'True', reason: 'UnknownMember', message: urls };
   }
-  return { type: 'Degraded', status: 'False', reason: 'AllHealthy', message: '' };
+  return (
+    missingMembers(view, applied) ?? {
+      type: 'Degraded',
+      status: 'False',
+      reason: 'AllHealthy',
+      message: '',
+    }
+  );
+}
+
+/** Too few voters are a problem after a loss or a refusal, but not while a cluster grows. */
+function missingMembers(view: ClusterView, applied: ConditionDraft): ConditionDraft | undefined {
+  const { cluster, members, spec } = view;
+  const voters = members.filter((member) => !isLeaving(member) && !isJoining(member)).length;
+  if (voters >= spec.replicas) return undefined;
+  const before = findCondition(cluster.status?.conditions, 'Degraded')?.reason;
+  const hasLost = members.some(
+    (member) => isLeaving(member) && member.object.status?.leaveReason !== 'ScaleIn',
+  );
+  const isServing = view.clusterId !== undefined && !isTakingOver(cluster);
+  const message = `${voters} of ${spec.replicas} voters`;
+  return isServing && (hasLost || before === 'MembersMissing' || applied.reason === 'PodRefused')
+    ? { type: 'Degraded', status: 'True', reason: 'MembersMissing', message }
+    : { type: 'Degraded', status: 'False', reason: 'ScalingOut', message };
 }
 
 /** Undefined unless voters are missing and new members crash or have been dropped. */

@@ -1,6 +1,7 @@
 // Reports every retry or wait within a minute, in the Progressing condition with the last error,
 // and in an Event. Waits are derived from the finished status, so no concern can forget to report
 // its own.
+
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { fingerprint } from '../../api/hash.ts';
@@ -8,6 +9,7 @@ import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
 import type { Condition } from '../../api/meta.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
+import { notGrown } from '../storage/volume-expansion.ts';
 import { growthErrors, lastErrors } from '../view/failures.ts';
 import { CONDITION_AGE_MS_MAX, WAIT_REMINDER_MS, WAIT_REPORT_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
@@ -44,7 +46,7 @@ export function reportWait(
   );
   const rotation = findCondition(conditions, 'RotatingAuthorities') ?? [];
   const open = [progress.reason === 'Converged' ? [] : progress, troubles, rotation].flat();
-  const isNotGrown = troubles.some(({ reason }) => reason === 'VolumeNotGrown');
+  const isNotGrown = notGrown(view).length > 0;
   const errors = [
     ...lastErrors(observed.outcomes, wanted),
     ...(isNotGrown ? growthErrors(observed.outcomes) : []),

@@ -20,7 +20,7 @@ import {
   FREE_ENOUGH_RATIO,
   RECLAIM_RATIO_MIN,
 } from '../view/limits.ts';
-import { hasShortDisk } from '../view/pod-problems.ts';
+import { hasFullVolume, hasShortDisk } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { isGrowing } from './auto-grow.ts';
@@ -81,7 +81,13 @@ function isReclaimable(usage: Usage): boolean {
 }
 
 function report(view: ClusterView, space: SpaceStatus): Step {
-  const event = warning('DatabaseFull', 'the database is full (NOSPACE), largest prefixes');
+  const short = view.members.filter((member) => hasShortDisk(member) || hasFullVolume(member));
+  const isAtQuota = view.members.flatMap((member) => usageOf(view, member) ?? []).some(isFull);
+  const names = short.map(({ name }) => name).join(', ');
+  const event =
+    short.length > 0 && !isAtQuota
+      ? warning('VolumeFull', `nearly full volumes (NOSPACE): ${names}; largest prefixes`)
+      : warning('DatabaseFull', 'the database is full (NOSPACE), largest prefixes');
   return {
     ...step('finding the largest prefixes', [
       { kind: 'maintain', work: { kind: 'survey' }, event },
