@@ -50,6 +50,9 @@ const MEMBER_ENTRY = record(
     role: text('Role in the member list.', { enum: ['Leader', 'Voter', 'Learner', 'None'] }),
     phase: text('Phase of its EtcdMember.', { enum: [...MEMBER_PHASES] }),
     healthy: flag('Whether it answers, has a leader and belongs to this cluster.'),
+    fitness: text(
+      'Set if it is healthy, but slow, short of space or damaged: slow, short, damaged.',
+    ),
     version: text('Running version.'),
     image: text('Image that its Pod was created with.', { maxLength: 1024 }),
     dbSizeBytes: { ...whole('Size of its database, updated in steps.'), format: 'int64' },

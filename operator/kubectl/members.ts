@@ -1,5 +1,6 @@
 // The commands for single members: move the leader, promote, replace and remove. The operator and
 // etcd do the work, and refuse unsafe changes.
+import { compareFitness, fitnessOf } from '../../lib/base/member-report.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -18,7 +19,7 @@ export const moveLeaderCommand: Command = command(
   {
     use: 'move-leader [cluster] [member]',
     short: 'Transfers leadership to another member',
-    long: 'Defaults to the healthy voter with the least lag.',
+    long: 'Defaults to the fittest voter with the least lag.',
     argsMax: 2,
   },
   async (workplace, { args: [name, target] }) => {
@@ -106,7 +107,10 @@ async function deleteMember(workplace: Workplace, { metadata }: EtcdMember): Pro
 function successorIn({ status = {} }: EtcdCluster, name: string | undefined): MemberStatusEntry {
   const { members = [] } = status;
   const followers = members.filter(({ role, healthy }) => role === 'Voter' && healthy);
-  const [best] = [...followers].sort((a, b) => (a.raftIndexLag ?? 0) - (b.raftIndexLag ?? 0));
+  const [best] = [...followers].sort(
+    (a, b) =>
+      compareFitness(fitnessOf(a), fitnessOf(b)) || (a.raftIndexLag ?? 0) - (b.raftIndexLag ?? 0),
+  );
   const found = name === undefined ? best : followers.find((member) => member.name === name);
   if (found !== undefined) return found;
   throw badArgs(

@@ -98,6 +98,8 @@ export interface MemberAnswer {
 }
 
 export interface DiskReport {
+  /** Empty up to release 0.4.0. */
+  readonly fitness?: string;
   readonly isStalled: boolean;
   /** Damage that is not repaired yet; empty without any. */
   readonly damage: string;

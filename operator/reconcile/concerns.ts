@@ -20,7 +20,7 @@ import { awaitWindow } from './rollout/window-wait.ts';
 import { growStorage } from './storage/auto-grow.ts';
 import { defragment } from './storage/defragment.ts';
 import { remedyNoSpace } from './storage/no-space.ts';
-import { completeResize } from './storage/resize.ts';
+import { completeResize, resizeFullVolume } from './storage/resize.ts';
 import { takeOver } from './takeover/takeover.ts';
 import { awaitCertificates } from './tls/certificates.ts';
 import { changeEncryption } from './tls/encryption.ts';
@@ -59,6 +59,11 @@ export const CONCERNS: readonly ConcernEntry[] = [
   {
     run: awaitCertificates,
     does: 'holds back what follows while members lack a valid certificate',
+  },
+  {
+    run: resizeFullVolume,
+    does: 'recreates the Pod of a full volume that does not grow while it is mounted',
+    restarts: true,
   },
   { run: replaceUnhealthy, does: 'replaces a member after `replacement.unhealthyAfter`' },
   { run: prepareDowngrade, does: 'prepares the cluster for a downgrade', restarts: true },

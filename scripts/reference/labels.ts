@@ -86,6 +86,11 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'PersistentVolumeClaim',
     'The first Pod must check that the volume holds no data.',
   ],
+  ANNOTATION_REFUSED_VERSION: [
+    'Pod',
+    'It has the former spec, because a Pod of this configuration and image was refused.',
+  ],
+  ANNOTATION_REFUSAL: ['Pod', 'The reason that the API server gave for that refusal.'],
   ANNOTATION_APPLIED_HASH: ['objects of a cluster', 'A hash of what the operator last applied.'],
 };
 

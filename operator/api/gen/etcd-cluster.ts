@@ -678,6 +678,8 @@ export interface EtcdClusterStatus {
     readonly phase: 'Pending' | 'Joining' | 'Syncing' | 'Voter' | 'Leaving' | 'Replacing' | 'Dormant';
     /** Whether it answers, has a leader and belongs to this cluster. */
     readonly healthy: boolean;
+    /** Set if it is healthy, but slow, short of space or damaged: slow, short, damaged. */
+    readonly fitness?: string;
     /** Running version. */
     readonly version?: string;
     /** Image that its Pod was created with. */

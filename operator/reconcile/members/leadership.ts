@@ -1,12 +1,14 @@
 // Moves leadership to a preferred zone. The operator does this itself, not with --leader-priority,
 // because a Pod's flags are fixed before its zone is known, and Go etcd lacks that flag.
+
 import { DEFAULTS } from '../../api/defaults.ts';
 import { formatTime, parseDuration, parseTime } from '../../api/time.ts';
+import { isReliable } from '../view/fitness.ts';
 import { LEADER_BACKOFF_MS_MAX, LEADER_BACKOFF_MS_MIN } from '../view/limits.ts';
 import { zoneOf, zoneRank } from '../view/placement.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { moveLeader, successorsOf } from './removal.ts';
+import { lastingSuccessorsOf, moveLeader } from './removal.ts';
 
 type Leadership = NonNullable<Latches['leadership']>;
 
@@ -40,8 +42,9 @@ function nextMove(view: ClusterView): Leadership {
     zone === undefined
       ? `the zone of ${leader.name} is unknown (its Node has no zone label, or cannot be read)`
       : `${leader.name} leads in zone ${zone}`;
-  const better = successorsOf(view, leader).filter(
-    (member) => member.isPodReady && zoneRank(view, member) < zoneRank(view, leader),
+  const better = lastingSuccessorsOf(view, leader).filter(
+    (member) =>
+      member.isPodReady && isReliable(member) && zoneRank(view, member) < zoneRank(view, leader),
   );
   const [best] = better;
   if (best === undefined) return { message: `${where}; no healthy voter is in a better zone` };

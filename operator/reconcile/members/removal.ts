@@ -8,6 +8,7 @@
 //    nothing left            -> release the EtcdMember
 //
 // Cleanup after the removal blocks no other work: a Pod on a dead node may take hours to terminate.
+import { compareFitness } from '../../../lib/base/member-report.ts';
 import type { LeaveReason } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_RELEASED } from '../../api/labels.ts';
@@ -136,7 +137,7 @@ function removeMember(view: ClusterView, member: MemberView): Step | undefined {
   if (listed === undefined || view.clusterId === undefined) return undefined;
   const reason = member.phase === 'Replacing' ? 'Replacing' : 'ScalingIn';
   if (!canRemove(view, member)) return undefined;
-  if (member.isLeader) return moveLeader(view, member, reason);
+  if (member.isLeader) return moveLeader(view, member, reason, successorsOf(view, member)[0]);
   const why = member.object.status?.leaveReason ?? 'Removed';
   const event = normal('MemberRemoved', `removed ${name} (${listed.id}): ${why}`);
   const remove: Action = { kind: 'memberRemove', memberId: listed.id, event };
@@ -156,14 +157,14 @@ export function canRemove(view: ClusterView, member: MemberView): boolean {
 }
 
 /**
- * Transfers leadership, by default to the best successor. Returns undefined if there is none or the
- * leader is unreachable.
+ * Transfers leadership, by default to the best lasting successor. Returns undefined if there is
+ * none or the leader is unreachable.
  */
 export function moveLeader(
   view: ClusterView,
   leader: MemberView,
   reason: Step['reason'],
-  transferee: MemberView | undefined = successorsOf(view, leader)[0],
+  transferee: MemberView | undefined = lastingSuccessorsOf(view, leader)[0],
 ): Step | undefined {
   if (transferee?.listed === undefined || leader.listed === undefined) return undefined;
   // Only the leader can serve this request.
@@ -180,14 +181,26 @@ export function moveLeader(
   };
 }
 
-/** The voters that could lead now: by preferred zone, then the most up-to-date first. */
-export function successorsOf(view: ClusterView, leader: MemberView): readonly MemberView[] {
+/** Excludes voters that are less fit than the leader, since they would hand leadership back. */
+export function lastingSuccessorsOf(view: ClusterView, leader: MemberView): readonly MemberView[] {
+  return successorsOf(view, leader).filter(
+    ({ fitness }) => compareFitness(fitness, leader.fitness) <= 0,
+  );
+}
+
+/** The voters that could lead now: the fittest first, then by preferred zone, then by lag. */
+function successorsOf(view: ClusterView, leader: MemberView): readonly MemberView[] {
   return stayingVoters(view)
     .filter(
       (transferee) =>
         transferee.name !== leader.name && transferee.isHealthy && transferee.isCaughtUp,
     )
-    .sort((a, b) => zoneRank(view, a) - zoneRank(view, b) || a.raftIndexLag - b.raftIndexLag);
+    .sort(
+      (a, b) =>
+        compareFitness(a.fitness, b.fitness) ||
+        zoneRank(view, a) - zoneRank(view, b) ||
+        a.raftIndexLag - b.raftIndexLag,
+    );
 }
 
 function cleanUp(view: ClusterView, member: MemberView): readonly Action[] {

@@ -1,6 +1,7 @@
 // Scales the cluster to spec.replicas, adding or removing one member at a time. Members are added
 // only when all voters are healthy; earlier concerns handle unhealthy ones.
 
+import { compareFitness } from '../../../lib/base/member-report.ts';
 import type { MemberPlace } from '../../api/names.ts';
 import { memberName } from '../../api/names.ts';
 import { formatDuration, parseTime } from '../../api/time.ts';
@@ -10,6 +11,7 @@ import { buildMember } from '../../specs/member.ts';
 import { buildPod } from '../../specs/pod.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
 import { formerContext } from '../last-valid.ts';
+import { isReliable, whyNeeded } from '../view/fitness.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
 import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
@@ -120,6 +122,8 @@ function scaleIn(view: ClusterView): Step | undefined {
   if (!canRemove(view, victim)) {
     return hold(`removing ${victim.name} would cause quorum loss`);
   }
+  const needed = whyNeeded(view, victim, view.counts.voters - 1);
+  if (needed !== undefined) return hold(needed);
   const event = normal('PhaseChanged', `${victim.name} will be removed`);
   const change = { phase: 'Leaving', leaveReason: 'ScaleIn' } as const;
   return {
@@ -130,18 +134,24 @@ function scaleIn(view: ClusterView): Step | undefined {
 }
 
 /**
- * Unhealthy members first (an unreachable leader counts as healthy), then those to be replaced,
- * then those in the fullest zone or node. Among equals the leader is last, and the newest first:
- * it has the least history.
+ * Unhealthy members first (an unreachable leader counts as healthy), then those that are short of
+ * space, then those to be replaced, then those in the fullest zone or node. Among equals the
+ * leader is last, a slow member first, and then the newest: it has the least history.
  */
 function compareForRemoval(view: ClusterView, a: MemberView, b: MemberView): number {
   const isWell = ({ isHealthy, isLeader }: MemberView): boolean => isHealthy || isLeader;
   const isNew = (member: MemberView): number => Number(!needsNewMember(view, member));
+  // A member that has joined in place of an old one stays, or the next would join and leave too.
+  const isSurge = stayingVoters(view).length <= membersWanted(view);
+  const isKept = (member: MemberView): boolean =>
+    !member.isHealthy || isReliable(member) || (isSurge && !needsNewMember(view, member));
   return (
     Number(isWell(a)) - Number(isWell(b)) ||
+    Number(isKept(a)) - Number(isKept(b)) ||
     isNew(a) - isNew(b) ||
     compareCrowding(view, a, b) ||
     Number(a.isLeader) - Number(b.isLeader) ||
+    compareFitness(b.fitness, a.fitness) ||
     createdAt(b) - createdAt(a) ||
     (a.name < b.name ? 1 : -1)
   );

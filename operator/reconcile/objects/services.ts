@@ -12,6 +12,7 @@ import { buildClientService } from '../../specs/client-service.ts';
 import { buildHeadlessService } from '../../specs/headless-service.ts';
 import { buildBudget } from '../../specs/pdb.ts';
 import { continuedPods } from '../lifecycle/earlier-cluster.ts';
+import { weakVoters } from '../view/fitness.ts';
 import { votersOf } from '../view/source.ts';
 import type { ClusterView } from '../view/view.ts';
 import { lostFields } from './field-ownership.ts';
@@ -68,7 +69,14 @@ function reconcileBudget(view: ClusterView): readonly Action[] {
   // While the source of a takeover has the majority, one of our voters can be spared.
   const own = view.counts.voters - votersOf(view.source).length;
   const floor = 2 * own < view.counts.voters ? Math.max(own - 1, 0) : undefined;
-  const built = buildBudget(context, view.counts.voters, floor);
+  // If all are short of space, blocking drains would save no write.
+  const weak = weakVoters(view).length;
+  const built = buildBudget(
+    context,
+    view.counts.voters,
+    floor,
+    weak < view.counts.voters ? weak : 0,
+  );
   const matchLabels = narrowed(
     view,
     built.spec.selector.matchLabels,

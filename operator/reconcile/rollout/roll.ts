@@ -1,17 +1,21 @@
 // Replaces running Pods that are built from an older spec, one at a time: first for configuration,
 // then, after scaling, for a new image. A Pod is stopped only when every voter is healthy, caught
 // up and ready, so the first Pod that fails halts the roll. The leader is last, and transfers
-// leadership first.
+// leadership first. Members that are short of space come first, since the new Pod may help them.
+
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
 import { canRemove, moveLeader } from '../members/removal.ts';
+import { scale } from '../members/scale.ts';
 import { needsNewMember } from '../members/surge.ts';
 import { deletePod } from '../objects/pods.ts';
+import { isReliable, weakVoters, whyNeeded } from '../view/fitness.ts';
+import { isOnCordonedNode } from '../view/node-wait.ts';
 import { outcomeOf } from '../view/outcomes.ts';
 import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
-import { canStopVoter } from '../view/quorum.ts';
+import { canStopVoter, quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 
@@ -40,7 +44,9 @@ export function roll(
   if (held !== undefined) {
     return { actions: [], reason: 'WaitingForHealth', message: held, isMoving: false };
   }
-  const victim = old.find((member) => !member.isLeader) ?? old[0];
+  const free = old.filter((member) => whyKept(view, member) === undefined);
+  const victim = free.find((it) => !isReliable(it)) ?? free.find((it) => !it.isLeader) ?? free[0];
+  if (victim === undefined) return awaitKept(view, old);
   if (victim?.pod === undefined) return undefined;
   if (isVolumeGoing(victim) && !canRemove(view, victim)) {
     const message = `the volume of ${victim.name} is being deleted, and will be lost with its Pod`;
@@ -64,6 +70,26 @@ export function roll(
   return difference === undefined
     ? { actions, reason, message }
     : { actions, reason: 'UpgradeHalted', message: difference, isMoving: false };
+}
+
+/** Why stopping this member would cost more than a restart; undefined if it would not. */
+function whyKept(view: ClusterView, member: MemberView): string | undefined {
+  const { counts, observed } = view;
+  // The database is at its quota: writes are refused already, and the roll may raise that quota.
+  const hasSpace = counts.healthy - weakVoters(view).length >= quorumOf(counts.voters);
+  const isAtQuota = hasSpace && observed.alarms?.some(({ type }) => type === 'NOSPACE') === true;
+  if (isOnCordonedNode(view, member)) {
+    const node = member.pod?.spec.nodeName;
+    return `the volume of ${member.name} may be bound to the cordoned node ${node}: uncordon or drain it`;
+  }
+  if (isAtQuota || counts.voters < VOTERS_TO_HIDE_A_STOP) return undefined;
+  return whyNeeded(view, member, counts.voters);
+}
+
+/** This wait may be long, and more members may end it, so scaling goes on. */
+function awaitKept(view: ClusterView, old: readonly MemberView[]): Step {
+  const message = `the roll waits: ${old.map((member) => whyKept(view, member)).join('; ')}`;
+  return scale(view) ?? { actions: [], reason: 'WaitingForHealth', message, isMoving: false };
 }
 
 /** Detects a version that writes different data after the first member rather than the last. */

@@ -137,6 +137,7 @@ function memberEntry({ cluster }: ClusterView, member: MemberView): MemberStatus
     role: roleOf(member),
     phase: member.phase,
     healthy: member.isHealthy,
+    ...(member.isHealthy && member.fitness !== 'fit' && { fitness: member.fitness }),
     ...(image === undefined ? {} : { image }),
     ...(answer === undefined ? {} : statistics(member, answer.version, before)),
     ...(alarms.length === 0 ? {} : { alarms }),

@@ -1,22 +1,52 @@
 // Completes the expansion of volumes. A kubelet usually grows the file system while it is mounted.
 // Where it does not, the claim stays in FileSystemResizePending until its Pod is recreated: these
 // Pods are rolled like any others, once each.
+
 import { parseTime } from '../../api/time.ts';
+import { deletePod } from '../objects/pods.ts';
 import { roll } from '../rollout/roll.ts';
 import { ONLINE_RESIZE_MS } from '../view/limits.ts';
+import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { hasFullVolume, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 
 export function completeResize(view: ClusterView): Step | undefined {
   const pending = stayingVoters(view).filter((member) => pendingSinceMs(member) !== undefined);
   if (pending.length === 0) return undefined;
-  const isDue = (_: ClusterView, member: MemberView): boolean =>
-    view.nowMs - (pendingSinceMs(member) ?? view.nowMs) >= ONLINE_RESIZE_MS;
   const names = pending.map(({ name }) => name).join(', ');
   const message = `waiting for the file systems of ${names} to grow (FileSystemResizePending)`;
   return (
     roll(view, isDue, 'ResizingVolumes') ?? { actions: [], reason: 'ResizingVolumes', message }
   );
+}
+
+/** Runs early, since rolls and repairs wait for a member that only a new Pod gives room. */
+export function resizeFullVolume(view: ClusterView): Step | undefined {
+  const reason = 'ResizingVolumes';
+  const full = view.members.filter(
+    (member) =>
+      (hasShortDisk(member) || hasFullVolume(member)) &&
+      isDue(view, member) &&
+      !isVolumeGoing(member),
+  );
+  const down = full.find(
+    ({ isPodReady, isHealthy, pod }) =>
+      !isPodReady && !isHealthy && pod?.metadata.deletionTimestamp === undefined,
+  );
+  const step =
+    down?.pod === undefined
+      ? roll(view, (_, member) => full.includes(member), reason)
+      : (awaitSuccessor(view, down, reason) ?? {
+          actions: [deletePod(down.pod, 'its full file system grows when it is mounted again')],
+          reason,
+          message: `replacing the Pod of ${down.name}`,
+        });
+  return step?.actions.length === 0 ? undefined : step;
+}
+
+function isDue({ nowMs }: ClusterView, member: MemberView): boolean {
+  return nowMs - (pendingSinceMs(member) ?? nowMs) >= ONLINE_RESIZE_MS;
 }
 
 /** Undefined unless a new Pod could help, which is not the case if it was already recreated. */

@@ -4,9 +4,8 @@
 //
 //    the node is ready, but cordoned or full       for as long as that lasts
 //    it is cordoned, and down or unreadable        six times replacement.unhealthyAfter
-//    it is down, and that field has its default    three times
+//    it is down, and that field is not set         three times
 //    it is deleted                                 none
-import { DEFAULTS } from '../../api/defaults.ts';
 import type { PassedOn, Pod } from '../../api/kube-objects.ts';
 import { recordOf } from '../../api/pod-rules.ts';
 import { parseTime } from '../../api/time.ts';
@@ -88,8 +87,7 @@ function absenceOf(view: ClusterView, member: MemberView, pod: Pod): Absence | u
   if (node.isReady) {
     return FULL.test(problem) ? absence('has no room', Number.POSITIVE_INFINITY) : undefined;
   }
-  const { unhealthyAfter = DEFAULTS.unhealthyAfter } = view.cluster.spec.replacement ?? {};
-  if (unhealthyAfter !== DEFAULTS.unhealthyAfter) return undefined;
+  if (view.cluster.spec.replacement?.unhealthyAfter !== undefined) return undefined;
   // A failure is repaired on time, unless it is certain that no node is free.
   const hasOtherPlace =
     view.observed.listedNodes !== 'all' || freeNodes(view, member, pod).length > 0;

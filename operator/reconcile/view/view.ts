@@ -1,6 +1,7 @@
 // Joins the observations into one view: each member with its object, Pod, claim, entry in the
 // member list and own status (identity.ts).
 
+import { type Fitness, fitnessOf } from '../../../lib/base/member-report.ts';
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase, type MemberPhase } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
@@ -32,6 +33,8 @@ export interface MemberView {
   readonly isForeign: boolean;
   /** Responds, belongs to this cluster, has a leader, is not corrupt, and has a working disk. */
   readonly isHealthy: boolean;
+  /** As the member publishes it. One that is not healthy is unavailable. */
+  readonly fitness: Fitness;
   readonly isPodReady: boolean;
   readonly isLeader: boolean;
   readonly isCaughtUp: boolean;
@@ -153,6 +156,16 @@ function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
         ? isSeedOnOtherData(observed, context)
         : answer.clusterId !== clusterId);
     const raftIndexLag = answer === undefined ? 0 : newest - answer.raftAppliedIndex;
+    const fitness = fitnessOf({
+      fitness: answer?.disk?.fitness,
+      isDiskNearlyFull: answer?.isDiskNearlyFull,
+    });
+    const isHealthy =
+      answer?.leaderId !== undefined &&
+      !isForeign &&
+      !alarms.includes('CORRUPT') &&
+      !(answer.disk?.isStalled || answer.disk?.damage || fitness === 'unavailable') &&
+      (entry === undefined || entry.id === answer.memberId);
     return {
       name,
       place: placeOf(context, name),
@@ -167,12 +180,8 @@ function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
       isNodeLost,
       isVolumeLost: isVolumeLost(object, context, { pod, claim }),
       isForeign,
-      isHealthy:
-        answer?.leaderId !== undefined &&
-        !isForeign &&
-        !alarms.includes('CORRUPT') &&
-        !(answer.disk?.isStalled || answer.disk?.damage) &&
-        (entry === undefined || entry.id === answer.memberId),
+      isHealthy,
+      fitness: isHealthy ? fitness : 'unavailable',
       isPodReady: pod?.status?.ready === true && pod.metadata.deletionTimestamp === undefined,
       isLeader: isLeader(entry?.id ?? answer?.memberId, leaderId) && !isForeign,
       isCaughtUp: answer !== undefined && raftIndexLag <= CAUGHT_UP_ENTRIES,
