@@ -1,6 +1,7 @@
 // The handover, once all our members vote: switches the Services, moves the leader, and removes the
 // source's members one at a time.
 
+import { compareFitness } from '../../../lib/base/member-report.ts';
 import { LABEL_ROLE } from '../../api/labels.ts';
 import { type Takeover, takeoverSpecOf } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
@@ -16,7 +17,9 @@ import { awaitUser, blocked, namesOfAll, pluginCommand, transfer, working } from
 export function handOver(view: ClusterView, takeover: Takeover): Step {
   const ours = stayingVoters(view);
   const away = ours.filter((member) => !isServing(member));
-  const [transferee] = [...ours].sort((a, b) => a.raftIndexLag - b.raftIndexLag);
+  const [transferee] = [...ours].sort(
+    (a, b) => compareFitness(a.fitness, b.fitness) || a.raftIndexLag - b.raftIndexLag,
+  );
   if (away.length > 0 || transferee === undefined || ours.length < view.spec.replicas) {
     return working(`waiting for ${namesOfAll(away) || 'the new members'} to serve`);
   }
