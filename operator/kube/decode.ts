@@ -99,7 +99,17 @@ function withManagers<T extends { readonly metadata: ObjectMeta }>(raw: unknown,
 
 export function decodePod(raw: unknown): Pod {
   const { status: _, ...pod } = whole<Pod>(raw, 'v1', 'Pod');
-  return { ...pod, status: decodePodStatus(recordAt(raw, 'status')) };
+  return withEtcdFirst({ ...pod, status: decodePodStatus(recordAt(raw, 'status')) });
+}
+
+/** Our type has etcd as the first container, and a service mesh may inject one before. */
+export function withEtcdFirst(pod: Pod): Pod {
+  const all = listAt(recordAt(pod.spec), 'containers');
+  const etcd = all.find(({ name }) => name === 'etcd');
+  if (etcd === undefined || etcd === all[0]) return pod;
+  const containers: unknown = [etcd, ...all.filter((each) => each !== etcd)];
+  // The same containers from the API server, in another order.
+  return { ...pod, spec: { ...pod.spec, containers: containers as Pod['spec']['containers'] } };
 }
 
 const PHASES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown'] as const;
