@@ -151,6 +151,7 @@ rules:
       - nodes
     verbs:
       - get
+      - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -401,7 +402,7 @@ spec:
               memory: 256Mi
             requests:
               cpu: 50m
-              memory: 96Mi
+              memory: 160Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

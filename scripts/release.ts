@@ -20,11 +20,7 @@ const TARGET = 'dist/release';
 const CHARTS = ['etcd-ts-operator', 'etcd-ts-cluster'];
 
 /** Files that name the version and are not generated. */
-const VERSIONED = [
-  'lib/base/release.ts',
-  ...CHARTS.map((chart) => `charts/${chart}/Chart.yaml`),
-  'charts/etcd-ts-cluster/values.yaml',
-];
+const VERSIONED = ['lib/base/release.ts', ...CHARTS.map((chart) => `charts/${chart}/Chart.yaml`)];
 
 /** Pages also say what holds since a release, so only these mentions follow the version. */
 const CURRENT_IN_PAGES = ['etcd-ts:v', 'etcd-ts-'];

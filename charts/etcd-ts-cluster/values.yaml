@@ -87,5 +87,8 @@ metrics:
     labels: {}
 
 tests:
-  # -- Image of `helm test`, which needs an etcdctl in its PATH.
-  image: ghcr.io/etcd-ts/etcd-ts:v0.5.0
+  # -- Image of `helm test`; that of the members when empty, if it is one of etcd-ts. It needs etcdctl in its PATH, or
+  # etcd-ts-healthcheck with tls.client.secretRef.
+  image: ""
+  # -- Requests and limits of its Pod. When empty: 128Mi and 100m to 500m if the members have resources, otherwise none.
+  resources: {}

@@ -81,7 +81,7 @@ podAnnotations: {}
 resources:
   requests:
     cpu: 50m
-    memory: 96Mi
+    memory: 160Mi
   limits:
     memory: 256Mi
 

@@ -320,7 +320,7 @@ spec:
               memory: 256Mi
             requests:
               cpu: 50m
-              memory: 96Mi
+              memory: 160Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

@@ -46,6 +46,15 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     description: 'Check the volume and the node. The member exits after --disk-stall-timeout.',
   },
   {
+    alert: 'EtcdDiskNearlyFull',
+    expr: 'etcd_disk_nearly_full > 0',
+    for: '1m',
+    severity: 'critical',
+    summary: 'The disk of an etcd member is nearly full.',
+    description:
+      'The member will soon stop serving, or refuse writes. Raise spec.storage.size, or delete keys and compact.',
+  },
+  {
     alert: 'EtcdDiskDamaged',
     expr: 'etcd_disk_damaged > 0',
     for: '2m',

@@ -179,7 +179,10 @@ function clusterValuesSchema(): JsonSchema {
         type: 'object',
         description: 'helm test.',
         additionalProperties: false,
-        properties: { image: { type: 'string', description: 'An image with etcdctl.' } },
+        properties: {
+          image: { type: 'string', description: 'An image with etcdctl.' },
+          resources: { type: 'object', description: 'Requests and limits of its Pod.' },
+        },
       },
       global: { type: 'object', description: 'Set by Helm for charts inside of others.' },
     },

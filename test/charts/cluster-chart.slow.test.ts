@@ -71,10 +71,41 @@ describe.each(VARIANTS)('with %s', (_name, values) => {
   it('has notes and a test that name its Service', () => {
     const { name } = clusterOf(objects).metadata;
     const test = objects.find(({ metadata }) => metadata.annotations?.['helm.sh/hook'] === 'test');
+    const scheme = values.tls?.client === undefined ? 'http' : 'https';
     expect(renderNotes(chart, RELEASE, values)).toContain(
-      `http://${clientServiceName(name)}.team-a.svc:2379`,
+      `${scheme}://${clientServiceName(name)}.team-a.svc:2379`,
     );
-    expect(JSON.stringify(test)).toContain(`http://${clientServiceName(name)}:2379`);
+    expect(JSON.stringify(test)).toContain(`${scheme}://${clientServiceName(name)}:2379`);
+  });
+});
+
+describe('helm test', () => {
+  const auth = { enabled: true, rootSecretRef: { name: 'root' } };
+  const podOf = (values: Values) => render(values).find(({ kind }) => kind === 'Pod').spec;
+
+  it.each([
+    [undefined, undefined, 'root'],
+    [{ auto: true, enabled: false }, undefined, 'root'],
+    [{ auto: true }, 'main-client-tls', undefined],
+    [{ certManager: { issuerRef: { name: 'ca' } } }, 'main-client-tls', undefined],
+    [{ auto: true, clientCertAuth: false }, 'main-client-tls', 'root'],
+    [{ auto: true, ignoreCommonName: true }, 'main-client-tls', 'root'],
+    [{ secretRef: { name: 'own' } }, undefined, undefined],
+  ])('with users and the client port %j mounts %s, and logs in with %s', (client, tls, login) => {
+    const { volumes, containers } = podOf({ auth, ...(client && { tls: { client } }) });
+    expect(volumes?.[0].secret.secretName).toBe(tls);
+    expect(containers[0].env?.[1]?.valueFrom.secretKeyRef.name).toBe(login);
+  });
+
+  it.each([
+    [{ image: { repository: 'own/etcd-ts', tag: 'v1' } }, 'own/etcd-ts:v1'],
+    [
+      { image: { repository: 'own/etcd', tag: 'v3.7.1' } },
+      `${DEFAULTS.repository}:v${chart.about.appVersion}`,
+    ],
+    [{ image: { repository: 'own/etcd-ts' }, tests: { image: 'tools' } }, 'tools'],
+  ])('with %j runs %s', (values, image) => {
+    expect(podOf(values).containers[0].image).toBe(image);
   });
 });
 

@@ -22,7 +22,7 @@ it('charts and package have one version, and the image one name', () => {
   const cluster = loadChart(join(ROOT, 'charts/etcd-ts-cluster'));
   expect([chart.about['appVersion'], cluster.about['appVersion']]).toEqual([version, version]);
   expect(chart.values['image']).toMatchObject({ repository: IMAGE_REPOSITORY });
-  expect(cluster.values['tests']).toEqual({ image: `${IMAGE_REPOSITORY}:v${version}` });
+  expect(read('charts/etcd-ts-cluster/templates/_helpers.tpl')).toContain(`"${IMAGE_REPOSITORY}"`);
   expect(read('charts/etcd-ts-operator/Chart.yaml')).toContain(`${IMAGE_REPOSITORY}:v${version}`);
   expect(imageConfig().User).toBe('65532:65532');
 });

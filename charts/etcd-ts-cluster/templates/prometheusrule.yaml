@@ -50,6 +50,16 @@ spec:
           annotations:
             summary: The disk of an etcd member does not respond.
             description: Check the volume and the node. The member exits after --disk-stall-timeout.
+        - alert: EtcdDiskNearlyFull
+          expr: etcd_disk_nearly_full > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The disk of an etcd member is nearly full.
+            description: >-
+              The member will soon stop serving, or refuse writes. Raise spec.storage.size, or delete
+              keys and compact.
         - alert: EtcdDiskDamaged
           expr: etcd_disk_damaged > 0
           for: 2m

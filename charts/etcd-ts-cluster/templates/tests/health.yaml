@@ -1,3 +1,5 @@
+{{- $name := include "etcd-ts-cluster.name" . }}
+{{- $tls := include "etcd-ts-cluster.clientTls" . }}
 # helm test: the cluster answers a linearizable read. Writes nothing.
 apiVersion: v1
 kind: Pod
@@ -21,15 +23,71 @@ spec:
     runAsGroup: 65532
     seccompProfile:
       type: RuntimeDefault
+  {{- with (.Values.image).pullSecrets }}
+  imagePullSecrets:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with (.Values.pod).tolerations }}
+  tolerations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- if eq $tls "issued" }}
+  volumes:
+    - name: tls
+      secret:
+        secretName: {{ $name }}-client-tls
+  {{- end }}
   containers:
     - name: test
-      image: {{ .Values.tests.image | quote }}
+      image: {{ include "etcd-ts-cluster.testImage" . | quote }}
+      {{- with (.Values.image).pullPolicy }}
+      imagePullPolicy: {{ . }}
+      {{- end }}
+      {{- if eq $tls "supplied" }}
+      # A supplied certificate need not name the Service, so a member makes the read for the test.
+      command:
+        - etcd-ts-healthcheck
+      env:
+        - name: ETCD_TS_HEALTH_URL
+          value: http://{{ $name }}-peers.{{ .Release.Namespace }}.svc:2381/health
+      {{- else }}
       command:
         - etcdctl
       args:
-        - --endpoints=http://{{ include "etcd-ts-cluster.name" . }}-client:2379
+        - --endpoints=http{{ if $tls }}s{{ end }}://{{ $name }}-client:2379
+        {{- if $tls }}
+        - --cacert=/tls/ca.crt
+        - --cert=/tls/tls.crt
+        - --key=/tls/tls.key
+        {{- end }}
         - endpoint
         - health
+      {{- with include "etcd-ts-cluster.rootSecret" . }}
+      env:
+        - name: ETCDCTL_USER
+          value: root
+        - name: ETCDCTL_PASSWORD
+          valueFrom:
+            secretKeyRef:
+              name: {{ quote . }}
+              key: password
+      {{- end }}
+      {{- if $tls }}
+      volumeMounts:
+        - name: tls
+          mountPath: /tls
+          readOnly: true
+      {{- end }}
+      {{- end }}
+      {{- if .Values.tests.resources }}
+      resources:
+        {{- toYaml .Values.tests.resources | nindent 8 }}
+      {{- else if .Values.resources }}
+      # A ResourceQuota refuses a Pod that does not state what it counts.
+      resources:
+        requests: { cpu: 100m, memory: 128Mi }
+        limits: { cpu: 500m, memory: 128Mi }
+      {{- end }}
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true

@@ -8212,6 +8212,12 @@ spec:
                       healthy:
                         type: boolean
                         description: Whether it answers, has a leader and belongs to this cluster.
+                      fitness:
+                        type: string
+                        description: >-
+                          Set if it is healthy, but slow, short of space or damaged: slow, short,
+                          damaged.
+                        maxLength: 253
                       version:
                         type: string
                         description: Running version.

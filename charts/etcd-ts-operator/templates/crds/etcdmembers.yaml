@@ -127,8 +127,18 @@ spec:
                   maxLength: 32
                 unhealthySince:
                   type: string
-                  description: Time since which it has been unhealthy.
+                  description: >-
+                    Time since which it has been unhealthy, moved forward by each pause of the
+                    timer.
                   maxLength: 32
+                timerPausedAt:
+                  type: string
+                  description: Time since which its downtime does not count towards a replacement.
+                  maxLength: 32
+                nodeName:
+                  type: string
+                  description: Node on which it last answered.
+                  maxLength: 253
                 failingWith:
                   type: string
                   description: Configuration hash and image of the Pod with which it became unhealthy.

@@ -25,6 +25,10 @@ spec:
     - name: test
       image: {{ include "etcd-ts-operator.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- with .Values.resources }}
+      resources:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       command:
         - etcd-ts-healthcheck
       env:
