@@ -117,13 +117,18 @@ export function perform(world: World, action: Action): string | undefined {
     case 'addFinalizer':
       return setFinalizers(world, [CLUSTER_FINALIZER]);
     case 'removeFinalizer':
-      return setFinalizers(world, []);
+      return removeFinalizer(world, CLUSTER_FINALIZER);
     case 'createMember':
       return api.create(api.members, action.member, nowMs) ? undefined : 'conflict';
     case 'patchMember':
       return patchMember(world, action);
     case 'releaseMember':
-      return withUid(api.members, action, () => api.members.delete(action.name));
+      return withUid(api.members, action, (member) => {
+        const metadata = { ...member.metadata, finalizers: [] };
+        if (action.isKept && !metadata.deletionTimestamp)
+          api.update(api.members, { ...member, metadata });
+        else api.members.delete(action.name);
+      });
     case 'createClaim':
       return api.create(api.claims, action.claim, nowMs) ? undefined : 'conflict';
     case 'growClaim':
@@ -147,8 +152,10 @@ export function perform(world: World, action: Action): string | undefined {
       });
     case 'createPod': {
       if (isRefusedPod(action.pod)) return 'forbidden';
+      const pod = world.admit(action.pod, false);
+      if (typeof pod === 'string') return pod;
       const status = { phase: 'Pending', ready: false } as const;
-      if (api.create(api.pods, { ...action.pod, status }, nowMs)) return undefined;
+      if (api.create(api.pods, { ...pod, status }, nowMs)) return undefined;
       return markAgain(world, action.pod);
     }
     case 'patchPod':
@@ -191,7 +198,9 @@ function performOther(world: World, action: Action): string | undefined {
   const { api, etcd } = world;
   switch (action.kind) {
     case 'checkPod':
-      return world.refused.has('createPod') || isRefusedPod(action.pod) ? 'forbidden' : undefined;
+      return world.refused.has('createPod') || isRefusedPod(action.pod)
+        ? 'forbidden'
+        : dryRun(world, action.pod);
     case 'applyService': {
       const seen = api.services.get(action.service.metadata.name);
       if (seen !== undefined && isForeign(seen)) return 'foreign';
@@ -254,6 +263,11 @@ function isLeaderNeeded(world: World): boolean {
   return doFollowersRefuse && !etcd.connected().some(isLeader(world, etcd.leaderId ?? ''));
 }
 
+function dryRun(world: World, pod: Pod): string | undefined {
+  const admitted = world.admit(pod, true);
+  return typeof admitted === 'string' ? admitted : undefined;
+}
+
 /** No such PriorityClass. */
 function isRefusedPod({ spec }: Pod): boolean {
   return spec.priorityClassName === BAD_TAG;
@@ -293,6 +307,14 @@ function answerRequest({ api }: World, annotation: string): undefined {
   const { metadata } = api.cluster;
   const { [annotation]: _, ...annotations } = metadata.annotations ?? {};
   api.cluster = api.touch({ ...api.cluster, metadata: { ...metadata, annotations } });
+}
+
+export function removeFinalizer(world: World, name: string): undefined {
+  const { finalizers = [] } = world.api.cluster?.metadata ?? {};
+  return setFinalizers(
+    world,
+    finalizers.filter((each) => each !== name),
+  );
 }
 
 function setFinalizers({ api }: World, finalizers: readonly string[]): undefined {

@@ -5,6 +5,7 @@
 
 import type { Prng } from '../../lib/base/prng.ts';
 import type { Service } from '../../operator/api/kube-objects.ts';
+import { ANNOTATION_APPLIED_HASH } from '../../operator/api/labels.ts';
 import { takenOver } from '../support/managed-fields.ts';
 import type { World } from './world.ts';
 
@@ -75,8 +76,9 @@ export function leaveAlone({ api, fights }: World): string {
   return 'nobody else writes';
 }
 
+/** An orphan that the operator wrote is not foreign, as in operator/kube/name-holder.ts. */
 export function isForeign({ metadata }: Service): boolean {
-  return metadata.ownerReferences === undefined;
+  return metadata.ownerReferences === undefined && !metadata.annotations?.[ANNOTATION_APPLIED_HASH];
 }
 
 function takeName({ api, nowMs }: World, name: string): string {

@@ -114,6 +114,7 @@ export class World {
   mayReadNodes = true;
   /** By node; those that are not in it have no zone. */
   readonly zones: Map<string, string> = new Map();
+  readonly cordoned: Set<string> = new Set();
   readonly #history: ApiSnapshot[];
 
   constructor(spec: EtcdClusterSpec, prng: Prng) {
@@ -196,7 +197,7 @@ export class World {
       members: seen.members,
       pods: pods.filter((pod) => !isStray(pod)),
       strayPods: pods.filter(isStray),
-      ...(this.mayReadNodes ? { nodes: this.#observeNodes() } : {}),
+      ...(this.mayReadNodes ? { nodes: this.#observeNodes(), listedNodes: 'all' } : {}),
       claims: seen.claims,
       ...(headlessService === undefined ? {} : { headlessService }),
       ...(clientService === undefined ? {} : { clientService }),
@@ -222,6 +223,11 @@ export class World {
     return undefined;
   }
 
+  /** Lets a derived world change a new Pod, or refuse it with a text. */
+  admit(pod: Pod, _isDryRun: boolean): Pod | string {
+    return pod;
+  }
+
   hasNoEndpoints(): boolean {
     const { pods, members, cluster } = this.api;
     const isOwn = ({ metadata }: Pod | EtcdMember): boolean =>
@@ -240,7 +246,12 @@ export class World {
       [...this.nodes].map(([name, { isAlive, lostAtMs }]) => {
         const zone = this.zones.get(name);
         const isReady = isAlive || this.nowMs - lostAtMs <= NODE_GRACE_MS;
-        return [name, { isReady, ...(zone === undefined ? {} : { zone }) }];
+        const notReadySince = isReady ? undefined : formatTime(lostAtMs + NODE_GRACE_MS);
+        const isCordoned = this.cordoned.has(name);
+        return [
+          name,
+          { isReady, notReadySince, isCordoned, ...(zone === undefined ? {} : { zone }) },
+        ];
       }),
     );
   }
@@ -328,7 +339,8 @@ export class World {
     }
     const node = this.podNodes.get(uid) ?? this.#schedule(uid, volume);
     if (node === undefined || volume === undefined) {
-      this.#setStatus(pod, { phase: 'Pending', ready: false, unschedulable: true });
+      const why = this.cordoned.size > 0 && { problem: this.#schedulerMessage() };
+      this.#setStatus(pod, { phase: 'Pending', ready: false, unschedulable: true, ...why });
       return;
     }
     if (this.turnedDown.has(name)) {
@@ -422,10 +434,21 @@ export class World {
     return known?.metadata.annotations ?? metadata.annotations ?? {};
   }
 
+  schedulableNodes(): readonly string[] {
+    const names = [...this.nodes.keys()];
+    return names.filter((name) => this.nodes.get(name)?.isAlive && !this.cordoned.has(name));
+  }
+
+  /** For a Pod whose volume is bound to a node that takes none. */
+  #schedulerMessage(): string {
+    const others = `${this.schedulableNodes().length} node(s) didn't match PersistentVolume's node affinity`;
+    return `Unschedulable: 0/${this.nodes.size} nodes are available: ${this.cordoned.size} node(s) were unschedulable, ${others}.`;
+  }
+
   #schedule(uid: string, volume: string | undefined): string | undefined {
     if (volume === undefined) return undefined;
     const bound = this.volumeNodes.get(volume);
-    const alive = [...this.nodes].filter(([, node]) => node.isAlive).map(([name]) => name);
+    const alive = this.schedulableNodes();
     // Members prefer nodes of their own.
     const used = new Set(
       [...this.api.pods.values()].map((pod) => this.podNodes.get(pod.metadata.uid ?? '')),

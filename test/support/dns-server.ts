@@ -16,6 +16,7 @@ const USE_DNS = pathToFileURL(resolve(import.meta.dirname, 'use-dns.mjs')).href;
 
 /** RFC 1035: the name does not exist. */
 const NAME_ERROR = 3;
+const SERVER_FAILURE = 2;
 
 export class DnsServer {
   /** By name; changed by tests at will. */
@@ -24,6 +25,8 @@ export class DnsServer {
   readonly addresses: Map<string, string> = new Map();
   /** Queries for these names get no answer. */
   isSilent: (name: string) => boolean = () => false;
+  /** Queries for these names get SERVFAIL. */
+  isFailing: (name: string) => boolean = () => false;
   readonly #socket: Socket;
 
   private constructor(socket: Socket) {
@@ -57,6 +60,8 @@ export class DnsServer {
   #answer(query: Uint8Array): Uint8Array {
     const { id, questions = [] } = decode(Buffer.from(query));
     const name = questions[0]?.name ?? '';
+    if (this.isFailing(name))
+      return encode({ type: 'response', id: id ?? 0, flags: SERVER_FAILURE, questions });
     const data = this.addresses.get(name);
     if (data !== undefined) {
       const answers =

@@ -23,6 +23,8 @@ for (const [name, text] of Object.entries(FILES)) {
 const server = await DnsServer.start('127.0.0.1', 53);
 server.addresses.set('m1.db.svc.test', '10.0.0.1').set('here.test', '127.0.0.1');
 server.isSilent = (name) => name.includes('silent');
+// The search goes on past a domain whose upstream server is broken.
+server.isFailing = (name) => name === 'm1.db.svc.ops.svc.test';
 
 isolateLookups();
 const find = (host: string) => dns.promises.lookup(host, { all: true }).catch(({ code }) => code);

@@ -1,0 +1,14 @@
+// Goal: quotas, webhooks, maintenance, full disks and deletions never make the operator harm a
+// healthy cluster. Method: random histories under the rules of platform-rules.ts. A failure prints
+// its seed and the end of its trace; `SEED=n` runs that one alone.
+import { it } from 'vitest';
+import { seedsOr } from '../support/seeds.ts';
+import { runPlatformHistory } from './platform.ts';
+
+it.each(seedsOr(1, 40))(
+  'the platform history of seed %i keeps the rules',
+  { timeout: 120_000 },
+  (seed) => {
+    runPlatformHistory(seed);
+  },
+);
