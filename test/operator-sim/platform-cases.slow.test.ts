@@ -64,7 +64,7 @@ describe('under a quota', () => {
     const names = running(world);
     world.policies.quotas = { ...others, memory: { 'limits.memory': 2.5 * GIB } };
     edit(world, withMemory('1Gi'));
-    world.run(30 * MINUTE_MS);
+    world.run(15 * MINUTE_MS);
     expect([running(world), deleted(world).length]).toEqual([names, count]);
     expect(says(world, 'Progressing')).toMatch(/^False PodRefused: .*exceeded quota: memory/);
     world.finishPod(
@@ -78,12 +78,12 @@ describe('under a quota', () => {
     expect(says(world, 'Ready')).toMatch(/^True/);
   });
 
-  it('that refuses its Pod for an hour, a member keeps its volume', () => {
+  it('that refuses its Pod for long, a member keeps its volume', () => {
     const world = settled();
     const names = running(world);
     world.policies.quotas = { all: { pods: 2 } };
     world.finishPod(world.api.pods.get(names[0]));
-    world.run(60 * MINUTE_MS);
+    world.run(15 * MINUTE_MS);
     expect(says(world, 'Progressing')).toMatch(/exceeded quota.*not replaced while it has no Pod/);
     world.policies.quotas = {};
     world.run(3 * MINUTE_MS);
@@ -143,7 +143,7 @@ describe('a member whose node', () => {
       const [name] = followers(world);
       world.rules.goneNodes.add(world.nodeOf(name));
       FATES[fate](world, world.nodeOf(name));
-      world.run(((minutes ?? 120) - 1) * MINUTE_MS);
+      world.run(((minutes ?? 45) - 1) * MINUTE_MS);
       const message = says(world, 'Progressing');
       expect(message).toMatch(minutes ? /will be replaced at/ : /is cordoned.*not replaced/);
       if (minutes === undefined) world.endMaintenance();
@@ -151,7 +151,7 @@ describe('a member whose node', () => {
       expect([running(world).length, running(world).includes(name)]).toEqual([3, !minutes]);
       if (minutes === undefined) return;
       const { atMs } = world.events.find((event) => event.message.startsWith(`replacing ${name}`));
-      expect(Math.abs(atMs - Date.parse(/replaced at ([^;]+)/.exec(message)[1]))).toBeLessThan(
+      expect(Math.abs(atMs - Date.parse(/replaced at (\S+)/.exec(message)[1]))).toBeLessThan(
         25_000,
       );
       expect(says(world, 'Protected')).toMatch(

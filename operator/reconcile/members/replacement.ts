@@ -157,7 +157,7 @@ function outlook(view: ClusterView, member: MemberView): readonly string[] {
   const isComing =
     Number.isFinite(dueMs) && isReplaceable(view, member) && view.spec.replacementsPerHour > 0;
   const fate = isComing
-    ? `${name} will be replaced at ${formatTime(dueMs)}`
+    ? `${name} will be replaced at ${formatTime(dueMs)} unless it recovers`
     : `${name} is not replaced ${pod === undefined ? 'while it has no Pod' : 'in this state'}`;
   if (cause === undefined) return [fate];
   return [cause, fate, `to replace it now: kubectl delete etcdmember ${name}`];

@@ -15,7 +15,7 @@ import { isReliable, whyNeeded } from '../view/fitness.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
 import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
-import { awaitDryRun, isPodInvalid, refusedPod } from '../view/pod-dry-run.ts';
+import { awaitDryRun, checkPod, isDryRunOutdated, isPodInvalid, refusedPod } from '../view/pod-dry-run.ts';
 import { hasOldConfig, hasOldImage } from '../view/pod-problems.ts';
 import { fitsBeside } from '../view/pod-quota.ts';
 import { changePhase, type Step } from '../view/step.ts';
@@ -70,8 +70,10 @@ function scaleOut(view: ClusterView): Step | undefined {
   if (refused !== undefined) return refused;
   const member = buildMember(context, name, { seed: false });
   const event = normal('MemberCreated', `${name} will be added`);
+  // The actions share a chain, so no member is recorded if its Pod no longer fits.
+  const check = isDryRunOutdated(view) ? [checkPod(view, { place })] : [];
   return {
-    actions: [{ kind: 'createMember', member, event }],
+    actions: [...check, { kind: 'createMember', member, event }],
     reason: 'ScalingOut',
     message: `adding ${name}`,
   };

@@ -33,7 +33,7 @@ import { authoritiesMark } from '../tls/ca-rotation.ts';
 import { isFenced } from '../view/fencing.ts';
 import { REFUSALS_BEFORE_FALLBACK } from '../view/limits.ts';
 import { dueAtMs, fallbackOutcome, podOutcome, podVersion } from '../view/outcomes.ts';
-import { checkPod, evaluateDryRun } from '../view/pod-dry-run.ts';
+import { checkPod, evaluateDryRun, isDryRunOutdated } from '../view/pod-dry-run.ts';
 import { exceededQuota } from '../view/pod-quota.ts';
 import { changePhase } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -192,7 +192,8 @@ function withPreparedVolume(view: ClusterView, member: MemberView, pod: Pod): Po
 /** True if the Pod was refused after a spec change. A dry run then decides whether to fall back. */
 function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean {
   const refusal = podOutcome(view.observed.outcomes, view.podVersion, name)?.refusal;
-  if (refusal?.isFinal !== true || evaluateDryRun(view, pod).kind !== 'unknown') return false;
+  if (refusal?.isFinal !== true) return false;
+  if (evaluateDryRun(view, pod).kind !== 'unknown' && !isDryRunOutdated(view)) return false;
   return exceededQuota(refusal.message) === undefined && formerContext(view) !== undefined;
 }
 

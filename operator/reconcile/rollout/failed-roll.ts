@@ -2,8 +2,6 @@
 // built in the same way and fail too, after the member's good volume was deleted. So the member is
 // kept, and the roll stops until spec is corrected.
 
-import { findCondition } from '../../api/conditions.ts';
-import { warning } from '../../model/action.ts';
 import { podVersion } from '../view/outcomes.ts';
 import { isFailing, isStarting, withSymptom } from '../view/pod-problems.ts';
 import { isTimerPaused, replacementDueMs } from '../view/replacement-timer.ts';
@@ -41,12 +39,5 @@ export function haltRoll(view: ClusterView, member: MemberView): Step {
   const message =
     `${withSymptom(view, member)} fails since its Pod was rebuilt from the changed spec; its ` +
     `volume is kept. Read kubectl logs --previous ${member.name}, then correct or revert spec`;
-  const isKnown =
-    findCondition(view.cluster.status?.conditions, 'Progressing')?.reason === 'RollHalted';
-  return {
-    actions: isKnown ? [] : [{ kind: 'recordEvent', event: warning('RollHalted', message) }],
-    reason: 'RollHalted',
-    message,
-    isMoving: false,
-  };
+  return { actions: [], reason: 'RollHalted', message, isMoving: false };
 }

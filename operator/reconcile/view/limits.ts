@@ -80,7 +80,7 @@ export const HELD_AFTER_MS = 600_000;
  * the other.
  */
 export const POD_HELD_AFTER_MS = 60_000;
-/** How long a dry run stays valid while no Pod is created or deleted. */
+/** How long a dry run stays valid at most. */
 export const CHECK_VALID_MS = 600_000;
 
 /** Below this share of the quota there is space for more writes, so the alarm is disarmed. */

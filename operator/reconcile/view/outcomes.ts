@@ -55,7 +55,8 @@ export function withOutcome(
   const next = new Map([...outcomes].filter(([, old]) => nowMs - dueAtMs(old) < HELD_AFTER_MS));
   const before = next.get(key);
   next.delete(key);
-  if (action.kind === 'createPod' || action.kind === 'deletePod') expireDryRun(next, refusal);
+  const isPodWrite = action.kind === 'createPod' || action.kind === 'deletePod';
+  if (isPodWrite && refusal === undefined) expireQuotaRefusal(next);
   if (refusal === undefined && !STATEMENTS.has(action.kind) && action.kind !== 'checkPod') {
     return next;
   }
@@ -63,20 +64,17 @@ export function withOutcome(
     before?.wanted === subject.wanted &&
     (before.refusal === undefined) === (refusal === undefined) &&
     nowMs - dueAtMs(before) < (action.kind === 'createPod' ? POD_HELD_AFTER_MS : HELD_AFTER_MS);
-  const attempts = isRepeated ? before.attempts + 1 : 1;
+  // A dry run that passes again has not been reverted by anyone, and needs no backoff.
+  const hasPassed = action.kind === 'checkPod' && refusal === undefined;
+  const attempts = isRepeated && !hasPassed ? before.attempts + 1 : 1;
   const outcome = { ...subject, attempts, atMs: nowMs };
   return next.set(key, refusal === undefined ? outcome : { ...outcome, refusal });
 }
 
-/**
- * Each Pod that comes or goes changes the room in a quota, and a refused Pod disproves an accepted
- * dry run. Other refusals of a dry run remain valid.
- */
-function expireDryRun(outcomes: Map<string, Outcome>, refusal: Refusal | undefined): void {
+/** The counts in a quota's refusal are outdated by each Pod that comes or goes. */
+function expireQuotaRefusal(outcomes: Map<string, Outcome>): void {
   const key = keyOf('checkPod', POD_TEMPLATE);
-  const message = outcomes.get(key)?.refusal?.message;
-  const isRecounted = refusal === undefined && exceededQuota(message ?? '') !== undefined;
-  if (message === undefined || isRecounted) outcomes.delete(key);
+  if (exceededQuota(outcomes.get(key)?.refusal?.message ?? '') !== undefined) outcomes.delete(key);
 }
 
 /** The outcome of the last identical write to the same object, if it is still retained. */

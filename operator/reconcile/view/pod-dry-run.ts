@@ -18,6 +18,8 @@ import type { ClusterView, MemberView } from './view.ts';
 /** With such a webhook, the result is known only when the Pod is really created. */
 const UNSUPPORTED = /does not support dry run/;
 
+const VALIDATING = 'validating the new Pod with a dry run';
+
 export type Verdict =
   | { readonly kind: 'accepted' }
   /** A dry run is due. Includes the last refusal, if any. */
@@ -49,7 +51,7 @@ export function awaitDryRun(
   if (verdict.kind === 'accepted') return undefined;
   const actions = verdict.kind === 'unknown' ? [checkPod(view, member)] : [];
   if (verdict.refusal === undefined) {
-    return { actions, reason, message: 'validating the new Pod with a dry run' };
+    return { actions, reason, message: VALIDATING };
   }
   return { actions, reason: 'PodRefused', message: verdict.refusal, isMoving: false };
 }
@@ -63,13 +65,25 @@ export function awaitSuccessor(
   member: MemberView,
   reason: Step['reason'],
 ): Step | undefined {
-  const unchecked = awaitDryRun(view, member, reason);
+  const unchecked = awaitDryRun(view, member, reason) ?? repeatDryRun(view, member, reason);
   const message = standingRefusal(view);
   if (message === undefined || unchecked?.reason === 'PodRefused') return unchecked;
   const outcome = podOutcome(view.observed.outcomes, view.podVersion);
   const isDue = outcome === undefined || (outcome.refusal && dueAtMs(outcome) <= view.nowMs);
-  const actions = isDue ? [checkPod(view, member)] : [];
+  const actions = isDue ? [checkPod(view, member)] : (unchecked?.actions ?? []);
   return { actions, reason: 'PodRefused', message, isMoving: false };
+}
+
+function repeatDryRun(view: ClusterView, member: MemberView, reason: Step['reason']): Step | undefined {
+  if (!isDryRunOutdated(view)) return undefined;
+  return { actions: [checkPod(view, member)], reason, message: VALIDATING };
+}
+
+/** True if a Pod was created or refused since the dry run passed: a quota may be full now. */
+export function isDryRunOutdated({ members, observed: { outcomes }, podVersion }: ClusterView): boolean {
+  const passed = podOutcome(outcomes, podVersion);
+  if (passed === undefined || passed.refusal !== undefined) return false;
+  return members.some(({ name }) => (podOutcome(outcomes, podVersion, name)?.atMs ?? 0) > passed.atMs);
 }
 
 /** The refusal that made a member fall back to the former spec, unless a dry run shows a change. */
