@@ -7292,7 +7292,9 @@ spec:
                   properties:
                     unhealthyAfter:
                       type: string
-                      description: Time after which an unhealthy member is replaced.
+                      description: >-
+                        Time after which an unhealthy member is replaced, unless it waits for a node
+                        under maintenance.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 16
                       default: 5m

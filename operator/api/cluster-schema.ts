@@ -200,7 +200,7 @@ const SPEC_FIELDS: Readonly<Record<string, Schema>> = {
     ),
   }),
   replacement: record('Replacement of unhealthy members.', {
-    unhealthyAfter: text('Time after which an unhealthy member is replaced.', {
+    unhealthyAfter: text('Time after which an unhealthy member is replaced, unless it waits for a node under maintenance.', {
       pattern: DURATION_PATTERN,
       maxLength: 16,
       default: DEFAULTS.unhealthyAfter,

@@ -33,7 +33,7 @@ export async function runRollBack(space: Workspace, release: Release): Promise<s
       strictEqual(await uidsOf(space, 'pvc,etcdmembers'), volumes);
     };
     await checkRefusals(space, release);
-    await space.shell(members.replaceAll('0.3.0', release));
+    await space.shell(members.replace(/--to=\S+/, `--to=${release}`));
     await check(true);
     await space.shell(operator, await builtRelease(release));
     // The old operator has to build and start a Pod on each volume, whether or not it rolls.
