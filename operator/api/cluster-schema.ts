@@ -200,11 +200,14 @@ const SPEC_FIELDS: Readonly<Record<string, Schema>> = {
     ),
   }),
   replacement: record('Replacement of unhealthy members.', {
-    unhealthyAfter: text('Time after which an unhealthy member is replaced, unless it waits for a node under maintenance.', {
-      pattern: DURATION_PATTERN,
-      maxLength: 16,
-      default: DEFAULTS.unhealthyAfter,
-    }),
+    unhealthyAfter: text(
+      'Time after which an unhealthy member is replaced, unless it waits for a node under maintenance.',
+      {
+        pattern: DURATION_PATTERN,
+        maxLength: 16,
+        default: DEFAULTS.unhealthyAfter,
+      },
+    ),
     rolloutAfter: text(
       'Time like 2026-01-31T12:00:00Z: all members that were created before are replaced one at a time, with new volumes, once it has passed. For moving to other nodes, zones or disks.',
       { pattern: TIME_PATTERN, maxLength: 32 },

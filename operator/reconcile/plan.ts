@@ -243,7 +243,10 @@ function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): r
   if (after?.status === 'True' && before?.reason === 'QuorumLost') {
     notes.push({ kind: 'recordEvent', event: normal('QuorumRestored', after.message) });
   }
-  if (progress?.reason === 'RollHalted' && findCondition(was, 'Progressing')?.reason !== 'RollHalted') {
+  if (
+    progress?.reason === 'RollHalted' &&
+    findCondition(was, 'Progressing')?.reason !== 'RollHalted'
+  ) {
     notes.push({ kind: 'recordEvent', event: warning('RollHalted', progress.message) });
   }
   const refused = progress?.reason === 'InvalidSpec' || progress?.reason === 'VersionSkew';

@@ -15,7 +15,13 @@ import { isReliable, whyNeeded } from '../view/fitness.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
 import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
-import { awaitDryRun, checkPod, isDryRunOutdated, isPodInvalid, refusedPod } from '../view/pod-dry-run.ts';
+import {
+  awaitDryRun,
+  checkPod,
+  isDryRunOutdated,
+  isPodInvalid,
+  refusedPod,
+} from '../view/pod-dry-run.ts';
 import { hasOldConfig, hasOldImage } from '../view/pod-problems.ts';
 import { fitsBeside } from '../view/pod-quota.ts';
 import { changePhase, type Step } from '../view/step.ts';

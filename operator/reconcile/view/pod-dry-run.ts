@@ -74,16 +74,26 @@ export function awaitSuccessor(
   return { actions, reason: 'PodRefused', message, isMoving: false };
 }
 
-function repeatDryRun(view: ClusterView, member: MemberView, reason: Step['reason']): Step | undefined {
+function repeatDryRun(
+  view: ClusterView,
+  member: MemberView,
+  reason: Step['reason'],
+): Step | undefined {
   if (!isDryRunOutdated(view)) return undefined;
   return { actions: [checkPod(view, member)], reason, message: VALIDATING };
 }
 
 /** True if a Pod was created or refused since the dry run passed: a quota may be full now. */
-export function isDryRunOutdated({ members, observed: { outcomes }, podVersion }: ClusterView): boolean {
+export function isDryRunOutdated({
+  members,
+  observed: { outcomes },
+  podVersion,
+}: ClusterView): boolean {
   const passed = podOutcome(outcomes, podVersion);
   if (passed === undefined || passed.refusal !== undefined) return false;
-  return members.some(({ name }) => (podOutcome(outcomes, podVersion, name)?.atMs ?? 0) > passed.atMs);
+  return members.some(
+    ({ name }) => (podOutcome(outcomes, podVersion, name)?.atMs ?? 0) > passed.atMs,
+  );
 }
 
 /** The refusal that made a member fall back to the former spec, unless a dry run shows a change. */
