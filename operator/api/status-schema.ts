@@ -112,7 +112,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { maxLength: 32 },
   ),
   defaultQuotaMode: text(
-    'Default of spec.options.quotaMode: in-use, unless the cluster is older than that field, or was taken over or adopted.',
+    'Default of spec.options.quotaMode: in-use, unless the cluster or its adopted volumes had another default, or it was taken over.',
     { maxLength: 16 },
   ),
   clusterToken: text('The --initial-cluster-token of adopted members.', { maxLength: 256 }),

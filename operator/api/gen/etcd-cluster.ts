@@ -623,7 +623,7 @@ export interface EtcdClusterStatus {
   readonly endRevokedStreams?: boolean;
   /** Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown. */
   readonly defaultQuota?: string;
-  /** Default of spec.options.quotaMode: in-use, unless the cluster is older than that field, or was taken over or adopted. */
+  /** Default of spec.options.quotaMode: in-use, unless the cluster or its adopted volumes had another default, or it was taken over. */
   readonly defaultQuotaMode?: string;
   /** The --initial-cluster-token of adopted members. */
   readonly clusterToken?: string;

@@ -43,7 +43,8 @@ export function scale(view: ClusterView): Step | undefined {
 /** A roll normally precedes scaling, but a roll that the API server refuses may never finish. */
 export function scaleBesideRefusal(view: ClusterView): Step | undefined {
   if (stayingVoters(view).length === view.spec.replicas) return undefined;
-  return refusedPod(view) === undefined ? undefined : scale(view);
+  const isRolling = view.members.some((member) => hasOldConfig(view, member));
+  return isRolling && refusedPod(view) !== undefined ? scale(view) : undefined;
 }
 
 function scaleOut(view: ClusterView): Step | undefined {
