@@ -148,7 +148,12 @@ function podProblems(object: KubeObject): readonly string[] {
   expect('runAsNonRoot', at(spec, 'securityContext', 'runAsNonRoot') === true);
   expect('runAsUser', Number(at(spec, 'securityContext', 'runAsUser')) > 0);
   expect('seccomp', at(spec, 'securityContext', 'seccompProfile', 'type') === 'RuntimeDefault');
-  for (const field of ['hostNetwork', 'hostPID', 'hostIPC', 'volumes']) {
+  const volumes = at(spec, 'volumes') ?? [];
+  expect(
+    'volumes',
+    volumes.every((volume) => 'secret' in volume),
+  );
+  for (const field of ['hostNetwork', 'hostPID', 'hostIPC']) {
     expect(field, at(spec, field) === undefined);
   }
   const containers = listAt(spec, 'containers');

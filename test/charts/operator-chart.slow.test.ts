@@ -275,7 +275,7 @@ describe('roles', () => {
 
   it('grant what the operator does and nothing else', () => {
     const role = find(render(), 'ClusterRole', 'etcd-etcd-ts-operator');
-    expect(grants(role).toSorted()).toEqual([...needed, '/nodes get'].sort());
+    expect(grants(role).toSorted()).toEqual([...needed, '/nodes get', '/nodes list'].sort());
     const without = find(
       render({ rbac: { nodes: false } }),
       'ClusterRole',

@@ -58,7 +58,7 @@ it.each<[EtcdClusterSpec, string | undefined]>([
   [{ storage: { size: '3Gi' } }, undefined],
   [{ storage: { size: '1Gi' }, options: { quotaBackendBytes: '1Gi' } }, '1Gi'],
   [{ storage: { size: '1Gi' }, pod: { env: [{ name: 'ETCD_QUOTA_BACKEND_BYTES' }] } }, undefined],
-  [{ storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } }, undefined],
+  [{ storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } }, '512Mi'],
 ])('a new cluster of %j has the quota %s', (spec, quota) => {
   const { cluster } = new World(spec, new Prng(1)).observe(0) as Observed;
   expect(grownSpec(cluster).options.quotaBackendBytes).toBe(quota);
@@ -115,4 +115,13 @@ it('names a full disk and grows it without a quorum, and no other crash', () => 
   };
   expect(after('IO error: No space left on device')).toEqual(['VolumeFull', true, '2Gi']);
   expect(after('permission denied')).toEqual(['MemberUnhealthy', false, undefined]);
+});
+
+it('a cluster that adopts volumes keeps the default of etcd, since their data may need it', () => {
+  const spec = { replicas: 1, storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } };
+  const earlier = new World(spec, new Prng(1));
+  settle(earlier, []);
+  const world = new World(spec, new Prng(1));
+  const seen = { ...world.observe(0), claims: earlier.observe(0).claims };
+  expect(plan(seen, world.nowMs).status.defaultQuota).toBeUndefined();
 });
