@@ -1,5 +1,5 @@
 // The model of what a namespace does to a new Pod: a webhook changes it, a LimitRange completes and
-// bounds it, and ResourceQuotas count it. test/kind/model.ts compares it with a real API server.
+// bounds it, and ResourceQuotas count it.
 import type { Pod } from '../../operator/api/kube-objects.ts';
 import { parseAmount, quantityOf } from '../../operator/api/quantity.ts';
 

@@ -1,4 +1,4 @@
-// The model of the three kinds of deletion. test/kind/model.ts compares it with a real cluster.
+// The model of the three kinds of deletion.
 import type { ObjectMeta } from '../../operator/api/meta.ts';
 import { formatTime } from '../../operator/api/time.ts';
 import { removeFinalizer } from './executor.ts';
