@@ -103,7 +103,7 @@ export function hex16(value: number): string {
   return value.toString(16).padStart(16, '0');
 }
 
-/** Big endian. */
+/** Encodes the value as eight big-endian bytes. */
 export function uint64Bytes(value: bigint): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setBigUint64(0, value);

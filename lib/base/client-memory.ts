@@ -1,5 +1,5 @@
-// The pools of a server's memory for its clients, in the order in which a call uses them. They are
-// apart so that a call never waits for memory that only its own progress could free.
+// The memory pools for requests and responses, in the order in which a call uses them. They are
+// separate so that a call never waits for memory that only its own progress could free.
 
 import {
   MEDIUM_RESPONSE_BYTES,
@@ -13,7 +13,7 @@ import { type Client, MemoryPool, type PoolOptions } from './memory-pool.ts';
 
 export const BODY_EVICTED = 'too many unfinished requests';
 
-/** In bytes. A pool without a limit makes nobody wait. */
+/** The limit of each pool in bytes. A pool without a limit grants every request at once. */
 export type PoolLimits = Partial<
   Readonly<Record<'requests' | 'uploads' | 'writes' | 'reads' | 'responses', number>>
 >;
@@ -21,7 +21,7 @@ export type PoolLimits = Partial<
 export class ClientMemory {
   /** Bytes of requests that have arrived and are not handled yet. Each hold has an owner. */
   readonly requests: MemoryPool;
-  /** The whole size of large requests that may arrive. The others wait in their clients. */
+  /** Reservations for the full size of large requests. Flow control holds back the others. */
   readonly uploads: MemoryPool;
   /** Writes that are proposed and not yet answered. */
   readonly writes: MemoryPool;
@@ -32,8 +32,8 @@ export class ClientMemory {
   #tickedMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(limits: PoolLimits, soon: PoolOptions['soon']) {
-    const pool = (name: keyof PoolLimits, yields: PoolOptions['yields']): MemoryPool =>
-      new MemoryPool({ limitBytes: limits[name] ?? Number.POSITIVE_INFINITY, yields, soon });
+    const pool = (name: keyof PoolLimits, eviction: PoolOptions['eviction']): MemoryPool =>
+      new MemoryPool({ limitBytes: limits[name] ?? Number.POSITIVE_INFINITY, eviction, soon });
     this.requests = pool('requests', 'overflow');
     this.uploads = pool('uploads', UPLOAD_PACE);
     this.writes = pool('writes', 'never');
@@ -41,7 +41,7 @@ export class ClientMemory {
     this.responses = pool('responses', RESPONSE_PACE);
   }
 
-  /** May be called more often than POOL_TICK_MS. */
+  /** Ticks the pools once per POOL_TICK_MS, however often it is called. */
   tick(nowMs: number): void {
     const tickMs = nowMs - (nowMs % POOL_TICK_MS);
     if (tickMs === this.#tickedMs) return;

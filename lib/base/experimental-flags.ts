@@ -1,7 +1,7 @@
 // The flags of etcd 3.5 that lost their "experimental-" prefix in 3.6, which knows both names.
 // etcd: server/embed/config.go of each release.
 
-/** Their current names. */
+/** The current names of the flags that lost the prefix. */
 export const GRADUATED_FLAGS: readonly string[] = [
   'bootstrap-defrag-threshold-megabytes',
   'compact-hash-check-time',

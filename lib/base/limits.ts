@@ -1,51 +1,63 @@
 // The limits that all folders share, each with its reason.
 
 /**
- * Connections that hold next to nothing may fill a pool to this many times its limit, step by step,
- * so that a client that keeps up does not wait for those that have stalled.
+ * A connection that holds little memory may fill a pool to this multiple of its limit, one step at
+ * a time. This reserve lets fast clients overtake stalled ones.
  */
 export const RESERVE_RATIO = 1.625;
 
-/** The same for what ends within one step, since long responses take one step after another. */
+/**
+ * The multiple for a response's last step. It is higher so that long responses cannot crowd out
+ * short ones.
+ */
 export const LAST_STEP_RATIO = 1.875;
 
-/** A connection's large holds get half of a pool. Its medium responses get this much. */
+/** The fraction of a pool for one connection's medium responses. Large ones get half. */
 export const MEDIUM_SHARE = 0.625;
 
-/** Only what cannot wait brings a pool to this many times its limit. */
+/**
+ * The multiple of its limit at which a pool admits no waiting request. Only bytes that cannot wait
+ * fill it this far.
+ */
 export const OVERDRAWN_RATIO = 2;
 
-/** Paces are counted in these ticks. */
+/** The interval at which pools measure the progress of clients. */
 export const POOL_TICK_MS = 100;
 
 /**
- * A client that reads less in 3 s is stalled. That outlasts a few lost packets, and leaves those
- * who wait some of the 5 s that etcdctl gives a request.
+ * The minimum pace of a reader: 64 KiB in 3 s. That outlasts a few lost packets, and leaves waiting
+ * clients part of etcdctl's timeout of 5 s.
  */
 export const RESPONSE_PACE = { bytes: 65_536, ticks: 30, allowsForCrowds: true } as const;
 
 /** A hold is slow once it has been behind its pace for a whole tick. */
 export const SLOW_HOLD_TICKS = 2;
 
-/** Slow clients that make a crowd. Fewer release too little memory to keep a queue moving. */
+/** The fewest slow clients in a crowd. Fewer free too little memory to keep a queue moving. */
 export const CROWD_CLIENTS_MIN = 4;
 
-/** TCP shares a saturated link so unevenly that a client can take ten times the median delay. */
+/**
+ * The multiple of a crowd's median delay after which a client is stalled. TCP shares a saturated
+ * link so unevenly that a healthy client can take ten times the median.
+ */
 export const CROWD_DELAY_FACTOR = 12;
 
-/** The longest delay that a crowd excuses, and for how long a client counts as slow: a minute. */
+/** The longest delay allowed in a crowd, and how long a client counts as slow: a minute. */
 export const CROWD_TICKS_MAX = 600;
 
-/** An upload below about 1 MB/s would keep its claim for seconds. Losing it costs it nothing. */
+/**
+ * The minimum pace of an upload, about 1 MB/s. A slower one would block memory for seconds, so it
+ * continues without its reservation.
+ */
 export const UPLOAD_PACE = { bytes: 262_144, ticks: 3 } as const;
 
 /** A response up to this size never waits, since waiting would take as much memory. */
 export const SMALL_RESPONSE_BYTES = 8000;
 
-/** One up to this size waits only if its connection or the pool is well over its limit. */
+/** A response up to this size waits only if its connection or the pool is far over its limit. */
 export const MEDIUM_RESPONSE_BYTES: number = 64 * 1024;
 
-/** What a large read or response takes for one step: a batch of rows. */
+/** The memory for one step of a large read or response, which is one batch of rows. */
 export const STEP_BYTES: number = 256 * 1024;
 
 /**

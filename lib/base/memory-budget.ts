@@ -26,7 +26,7 @@ const V8_GARBAGE_BYTES = 64 * MIB;
 /** A flush and two compactions, each of which trains a dictionary for its table. */
 const COMPRESSION_BYTES = 48 * MIB;
 
-/** A limit that is advised is a multiple of this. */
+/** Recommended memory limits are multiples of this size. */
 const LIMIT_STEP_BYTES = 128 * MIB;
 
 /** Two parts of S3's smallest size, and the parts that keep several connections busy. */
@@ -160,7 +160,7 @@ export function memoryUsesOf(budget: MemoryBudget): Readonly<Record<MemoryUse, n
   return { ...uses, keys: budget.limitBytes - usedBytes };
 }
 
-/** What a member holds because of its data and its settings. */
+/** The memory needs that follow from a member's data and settings. */
 export interface MemoryLoad {
   /** The indexes of keys, blocks and tables. */
   readonly indexBytes: number;
@@ -168,12 +168,12 @@ export interface MemoryLoad {
   readonly unused: readonly MemoryUse[];
 }
 
-/** The shares that give way. Smaller ones cause snapshots sooner, and refuse nothing. */
+/** The shares that may shrink. That causes earlier snapshots, but no refused requests. */
 export type LogShares = Pick<MemoryBudget, 'raftLogBytes' | 'catchUpBytes'>;
 
 const LEAST: LogShares = memoryBudgetOf(MEMORY_LIMIT_BYTES_MIN);
 
-/** Takes what the indexes need beyond their share from the Raft log, down to its least shares. */
+/** Shrinks the Raft log's shares, down to their minimum, if the indexes exceed their share. */
 export function fitShares(budget: MemoryBudget, load: MemoryLoad): LogShares {
   const lackBytes = Math.max(0, -spareBytes(budget, load));
   const catchUpBytes = Math.max(LEAST.catchUpBytes, budget.catchUpBytes - lackBytes);
@@ -185,8 +185,8 @@ export function fitShares(budget: MemoryBudget, load: MemoryLoad): LogShares {
 }
 
 /**
- * The member's own limit, or else the next one that it fits. The share of requests is left out,
- * since only a flood of uploads fills it.
+ * The memory limit that the load needs: the current one, or the next that is large enough. The
+ * share of requests is left out, since only a flood of uploads fills it.
  */
 export function neededLimitBytes(budget: MemoryBudget, load: MemoryLoad): number {
   for (let tried = budget; ; ) {

@@ -1,9 +1,9 @@
-// Decides who may use memory that clients share, who waits for it, and who yields it. Every limit
-// on the memory of requests and responses is one of these pools: see docs/clients.md.
+// A pool of memory that clients share. It grants or queues requests for memory, and evicts stalled
+// clients. Every limit on the memory of requests and responses is such a pool: see ADR 26.
 //
-//   take --room--> held --resize(0)--> free: those who wait get their turn
-//     |             ^ +--behind its pace, and in somebody's way--> onYield
-//     +--none--> waiting
+//   take --granted--> held --resize(0)--> released: pending requests are admitted
+//     |                ^ +--stalled, and blocking a waiter--> onEvict
+//     +--no room--> pending
 
 import { assert } from './assert.ts';
 import { Crowd } from './crowd.ts';
@@ -17,22 +17,22 @@ import {
   STEP_BYTES,
 } from './limits.ts';
 
-/** A connection. Its holds count together, and so do those of its owner. */
+/** A connection. A pool limits the total of each connection, and of each owner. */
 export interface Client {
   readonly owner: Owner;
   /** The connection's socket is full, so more memory would not speed it up. */
   readonly isBlocked?: boolean;
 }
 
-/** Something whose memory is freed by what its client does. */
+/** The user of a hold whose release depends on the client's progress. */
 export interface Holder {
-  /** The bytes that the client has moved since the last call; Infinity while it is not its turn. */
+  /** The bytes transferred since the last call; Infinity while it waits for the server. */
   takeMovedBytes(): number;
-  /** Must release or `lapse` the hold. */
-  onYield(): void;
+  /** Called on eviction. It must release the hold or call `expireReservation`. */
+  onEvict(): void;
 }
 
-/** A holder is stalled once it has needed this many ticks for fewer bytes. */
+/** A minimum rate. A holder is stalled once it has moved fewer than `bytes` in `ticks`. */
 export interface Pace {
   readonly bytes: number;
   readonly ticks: number;
@@ -42,9 +42,12 @@ export interface Pace {
 
 export interface PoolOptions {
   readonly limitBytes: number;
-  /** `overflow` is for bytes that cannot wait: the owner with the most loses its oldest. */
-  readonly yields: Pace | 'overflow' | 'never';
-  /** Runs a task in a later turn. Memory is freed at times when nothing new may start. */
+  /**
+   * When holds are evicted: below a pace, on overflow, or never. `overflow` is for bytes that
+   * cannot wait, and evicts the oldest hold of the owner with the most bytes.
+   */
+  readonly eviction: Pace | 'overflow' | 'never';
+  /** Runs a task in a later turn, since code that frees memory may not be reentrant. */
   readonly soon: (task: () => void) => void;
 }
 
@@ -55,7 +58,7 @@ export class Hold {
   readonly holder: Holder | undefined;
   sizeBytes = 0;
   owner: Owner = undefined;
-  isLapsed = false;
+  isExpired = false;
   idleTicks = 0;
   movedBytes = 0;
 
@@ -66,52 +69,52 @@ export class Hold {
   }
 
   /**
-   * Takes `sizeBytes` in all and returns true, or calls `onRoom` once it has them. From the reserve
-   * it gets only `leastBytes`.
+   * Grows the hold to `sizeBytes` and returns true, or queues the request and calls `onRoom` when
+   * it is granted. A grant from the reserve is only `minBytes`.
    */
-  take(sizeBytes: number, onRoom: () => void, leastBytes: number = sizeBytes): boolean {
-    return this.pool.take(this, { sizeBytes, leastBytes: Math.min(leastBytes, sizeBytes), onRoom });
+  take(sizeBytes: number, onRoom: () => void, minBytes: number = sizeBytes): boolean {
+    return this.pool.take(this, { sizeBytes, minBytes: Math.min(minBytes, sizeBytes), onRoom });
   }
 
-  /** Counts bytes that are in memory already, and ends a wait. */
+  /** Sets the size without waiting, for bytes already in memory. Cancels a pending request. */
   resize(sizeBytes: number): void {
-    this.pool.resize(this, sizeBytes, this.isLapsed && sizeBytes > 0);
+    this.pool.resize(this, sizeBytes, this.isExpired && sizeBytes > 0);
   }
 
-  /** Until it is released, it counts only against its own connection. */
-  lapse(): void {
+  /** Stops charging the hold to the pool and the owner. Its connection is still charged. */
+  expireReservation(): void {
     this.pool.resize(this, this.sizeBytes, true);
   }
 }
 
-interface Wish {
+interface PendingRequest {
   readonly sizeBytes: number;
-  readonly leastBytes: number;
+  readonly minBytes: number;
   readonly onRoom: () => void;
 }
 
-const SHORTEST: Wish = { sizeBytes: 1, leastBytes: 1, onRoom: () => undefined };
+const SMALLEST_REQUEST: PendingRequest = { sizeBytes: 1, minBytes: 1, onRoom: () => undefined };
 
 export class MemoryPool {
   readonly limitBytes: number;
   readonly #options: PoolOptions;
-  /** Oldest first. None is empty. */
+  /** The holds that are not empty, oldest first. */
   readonly #holds: Set<Hold> = new Set();
   readonly #clientBytes: Map<Client, number> = new Map();
   readonly #ownerBytes: Map<Owner, number> = new Map();
-  /** Clients in the order in which they were served last. */
-  readonly #waiting: Map<Client, Map<Hold, Wish>> = new Map();
+  /** The pending requests of each client, least recently served client first. */
+  readonly #waiting: Map<Client, Map<Hold, PendingRequest>> = new Map();
   readonly #crowd: Crowd<Client> | undefined;
   #heldBytes = 0;
   #tickCount = 0;
   #isAdmissionDue = false;
   #isNewestNext = false;
 
-  /** The last hold that is admitted may exceed the limit, so none is too large. */
+  /** The last admitted hold may exceed the limit, so a request of any size can be granted. */
   constructor(options: PoolOptions) {
     this.limitBytes = options.limitBytes;
     this.#options = options;
-    const pace = options.yields;
+    const pace = options.eviction;
     const hasCrowd = typeof pace !== 'string' && pace.allowsForCrowds === true;
     this.#crowd = hasCrowd ? new Crowd(pace.ticks) : undefined;
   }
@@ -124,11 +127,11 @@ export class MemoryPool {
     return this.#tickCount;
   }
 
-  get isWanted(): boolean {
+  get hasWaiters(): boolean {
     return this.#waiting.size > 0;
   }
 
-  /** True when even what need not wait is too much. */
+  /** True when the pool holds twice its limit. No waiting request is admitted then. */
   get isOverdrawn(): boolean {
     return this.#heldBytes >= OVERDRAWN_RATIO * this.limitBytes;
   }
@@ -137,62 +140,68 @@ export class MemoryPool {
     return this.#clientBytes.get(client) ?? 0;
   }
 
-  /** A connection gets half. So does a user, and n busy users leave 1/(n+1) for a newcomer. */
+  /**
+   * True if the client is within its share. A connection or a user may hold half of the pool, and n
+   * busy users leave 1/(n+1) for a newcomer.
+   */
   hasRoom(client: Client, limitBytes: number = this.limitBytes): boolean {
     const { owner } = client;
     const ownerBytes = owner === ROOT_OWNER ? 0 : (this.#ownerBytes.get(owner) ?? 0);
     return ownerBytes < limitBytes - this.#heldBytes && 2 * this.bytesOf(client) < limitBytes;
   }
 
-  take(hold: Hold, wish: Wish): boolean {
+  take(hold: Hold, request: PendingRequest): boolean {
     const { client } = hold;
     const isNext = !this.#isAdmissionDue && !this.#waiting.has(client);
-    if ((isNext || this.#mayPass(hold, wish)) && this.#grant(hold, wish)) return true;
-    const queue = this.#waiting.get(client) ?? new Map<Hold, Wish>();
-    this.#waiting.set(client, queue.set(hold, wish));
+    if ((isNext || this.#mayOvertake(hold, request)) && this.#grant(hold, request)) return true;
+    const queue = this.#waiting.get(client) ?? new Map<Hold, PendingRequest>();
+    this.#waiting.set(client, queue.set(hold, request));
     return false;
   }
 
-  resize(hold: Hold, sizeBytes: number, isLapsed: boolean): void {
+  resize(hold: Hold, sizeBytes: number, isExpired: boolean): void {
     const queue = this.#waiting.size === 0 ? undefined : this.#waiting.get(hold.client);
     if (queue?.delete(hold) && queue.size === 0) this.#waiting.delete(hold.client);
-    if (sizeBytes === hold.sizeBytes && isLapsed === hold.isLapsed) return;
+    if (sizeBytes === hold.sizeBytes && isExpired === hold.isExpired) return;
     if (hold.sizeBytes === 0) this.#begin(hold);
-    const moreBytes = (isLapsed ? 0 : sizeBytes) - (hold.isLapsed ? 0 : hold.sizeBytes);
+    const moreBytes = (isExpired ? 0 : sizeBytes) - (hold.isExpired ? 0 : hold.sizeBytes);
     add(this.#clientBytes, hold.client, sizeBytes - hold.sizeBytes);
     if (hold.owner !== undefined) add(this.#ownerBytes, hold.owner, moreBytes);
     this.#heldBytes += moreBytes;
     hold.sizeBytes = sizeBytes;
-    hold.isLapsed = isLapsed;
+    hold.isExpired = isExpired;
     if (sizeBytes === 0 && this.#holds.delete(hold)) this.#noteProgress(hold);
     assert(sizeBytes >= 0 && this.#heldBytes >= 0, 'more memory was released than held');
     assert(this.#holds.size > 0 || this.#heldBytes === 0, 'memory is counted that nobody holds');
-    if (moreBytes <= 0) this.#planAdmission();
-    else if (this.#options.yields === 'overflow') this.#shed();
+    if (moreBytes <= 0) this.#scheduleAdmission();
+    else if (this.#options.eviction === 'overflow') this.#evictOverflow();
   }
 
-  /** Ticks, unlike times, do not pass while the event loop is blocked and serves no client. */
+  /**
+   * Measures progress and evicts stalled holds. It counts ticks instead of time, so that a blocked
+   * event loop makes no client look stalled.
+   */
   tick(): void {
     this.#tickCount++;
-    const pace = this.#options.yields;
+    const pace = this.#options.eviction;
     if (typeof pace === 'string') return;
     for (const hold of this.#holds) this.#countTick(hold, pace);
     this.#crowd?.tick();
-    if (!this.isWanted && !this.#isOverfull) return;
+    if (!this.hasWaiters && !this.#isOverfull) return;
     // The clients of a crowd may use the reserve again once the crowd has dissolved.
-    this.#planAdmission();
+    this.#scheduleAdmission();
     const stallTicks = this.#crowd?.stallTicks ?? pace.ticks;
     const stalled = [...this.#holds].filter(
-      (hold) => !hold.isLapsed && hold.idleTicks >= stallTicks,
+      (hold) => !hold.isExpired && hold.idleTicks >= stallTicks,
     );
     for (const hold of stalled.sort((a, b) => b.idleTicks - a.idleTicks)) {
       if (this.#isAdmissionDue) this.#admit();
-      if (hold.sizeBytes > 0 && this.#isInTheWay(hold)) this.#evict(hold);
+      if (hold.sizeBytes > 0 && this.#blocksWaiter(hold)) this.#evict(hold);
     }
   }
 
   #countTick(hold: Hold, pace: Pace): void {
-    if (hold.holder === undefined || hold.isLapsed) return;
+    if (hold.holder === undefined || hold.isExpired) return;
     hold.movedBytes += hold.holder.takeMovedBytes();
     if (hold.movedBytes < pace.bytes) hold.idleTicks++;
     else this.#noteProgress(hold);
@@ -208,30 +217,36 @@ export class MemoryPool {
     return this.#heldBytes > RESERVE_RATIO * this.limitBytes;
   }
 
-  /** What ends within one step does not wait behind the long responses of its own connection. */
-  #mayPass(hold: Hold, wish: Wish): boolean {
-    return wish.sizeBytes < STEP_BYTES && this.#hasReserve(hold, wish);
+  /** A response that fits in one step may overtake longer responses of the same connection. */
+  #mayOvertake(hold: Hold, request: PendingRequest): boolean {
+    return request.sizeBytes < STEP_BYTES && this.#mayUseReserve(hold, request);
   }
 
-  #grantNext(queue: ReadonlyMap<Hold, Wish>): Wish | undefined {
-    for (const [hold, wish] of queue) {
-      if (this.#grant(hold, wish)) return wish;
-      // Only a shorter one could fare better.
-      if (!this.#mayPass(hold, SHORTEST)) break;
+  #grantNext(queue: ReadonlyMap<Hold, PendingRequest>): PendingRequest | undefined {
+    for (const [hold, request] of queue) {
+      if (this.#grant(hold, request)) return request;
+      // Stop early if even the smallest request would be refused.
+      if (!this.#mayOvertake(hold, SMALLEST_REQUEST)) break;
     }
     return undefined;
   }
 
-  #grant(hold: Hold, wish: Wish): boolean {
+  #grant(hold: Hold, request: PendingRequest): boolean {
     const hasRoom = this.hasRoom(hold.client);
-    if (!hasRoom && !this.#hasReserve(hold, wish)) return false;
-    this.resize(hold, hasRoom ? wish.sizeBytes : wish.leastBytes, false);
+    if (!hasRoom && !this.#mayUseReserve(hold, request)) return false;
+    this.resize(hold, hasRoom ? request.sizeBytes : request.minBytes, false);
     return true;
   }
 
-  /** The reserve is for one step of a connection that has kept up, where clients can stall. */
-  #hasReserve({ client, sizeBytes: ownBytes }: Hold, { sizeBytes, leastBytes }: Wish): boolean {
-    if (typeof this.#options.yields === 'string' || leastBytes > STEP_BYTES) return false;
+  /**
+   * True if the request may use the reserve above the limit, which grants one step to a connection
+   * that holds little memory. Only pools with a pace have a reserve.
+   */
+  #mayUseReserve(
+    { client, sizeBytes: ownBytes }: Hold,
+    { sizeBytes, minBytes }: PendingRequest,
+  ): boolean {
+    if (typeof this.#options.eviction === 'string' || minBytes > STEP_BYTES) return false;
     const hasKeptUp = this.bytesOf(client) - ownBytes <= MEDIUM_RESPONSE_BYTES;
     const isLastStep = sizeBytes < STEP_BYTES;
     // More memory would not speed up a crowd, and faster clients would have to queue behind it.
@@ -245,8 +260,8 @@ export class MemoryPool {
     this.#holds.add(hold);
   }
 
-  #planAdmission(): void {
-    if (this.#isAdmissionDue || !this.isWanted) return;
+  #scheduleAdmission(): void {
+    if (this.#isAdmissionDue || !this.hasWaiters) return;
     this.#isAdmissionDue = true;
     this.#options.soon(() => this.#admit());
   }
@@ -257,8 +272,8 @@ export class MemoryPool {
   }
 
   /**
-   * Serves each client once. The oldest and the newest alternate, so that none waits for ever, and
-   * a newcomer does not wait for a crowd that stalls one by one.
+   * Grants at most one request of each client. It alternates between the oldest and the newest
+   * client, so that none starves, and a newcomer need not wait for a queue of stalled clients.
    */
   #admitRound(): boolean {
     const clients = [...this.#waiting.keys()];
@@ -276,19 +291,19 @@ export class MemoryPool {
     return hasAdmitted;
   }
 
-  #isInTheWay({ client, owner }: Hold): boolean {
+  #blocksWaiter({ client, owner }: Hold): boolean {
     if (this.#isOverfull) return true;
     for (const waiter of this.#waiting.keys()) {
       if (waiter.isBlocked === true) continue;
       if (waiter === client) return true;
-      // One that has used up its connection's share gains nothing from others.
+      // Evicting other clients cannot help a waiter that has used up its connection's share.
       if (2 * this.bytesOf(waiter) >= this.limitBytes) continue;
       if (this.#heldBytes >= this.limitBytes || waiter.owner === owner) return true;
     }
     return false;
   }
 
-  #shed(): void {
+  #evictOverflow(): void {
     while (this.#heldBytes > this.limitBytes) {
       const [largest] = [...this.#ownerBytes].reduce((a, b) => (b[1] > a[1] ? b : a));
       for (const hold of this.#holds) {
@@ -300,10 +315,10 @@ export class MemoryPool {
   }
 
   #evict(hold: Hold): void {
-    hold.holder?.onYield();
+    hold.holder?.onEvict();
     // The release of an evicted client's memory is not progress.
     this.#crowd?.remove(hold.client);
-    assert(hold.sizeBytes === 0 || hold.isLapsed, 'a holder has yielded and kept its memory');
+    assert(hold.sizeBytes === 0 || hold.isExpired, 'a holder was evicted and kept its memory');
   }
 }
 

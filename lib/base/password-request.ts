@@ -7,7 +7,7 @@ export interface PasswordRequest {
   readonly createdMs: number;
 }
 
-/** What follows a colon may be a password that was given as etcdctl takes it. */
+/** The user name for messages. Text after a colon is hidden, since it may be a password. */
 export function shownName(user: string): string {
   return user.replace(/:.*/s, ':…');
 }

@@ -170,9 +170,9 @@ export const HPACK_INTEGER_MAX: number = 1 << 24;
 export const BORROWED_BODY_BYTES_MAX = 2048;
 
 /**
- * When a connection's unhandled messages could send this much without being asked, new streams get
- * only the narrow window until all are handled. It admits small requests whole, and the most
- * streams of one connection then hold 20 MB.
+ * The most bytes that a connection's unhandled messages may send without a window update. Beyond
+ * it, new streams get the narrow window until all are handled. That window fits a small request,
+ * and limits a connection with the maximum number of streams to 20 MB.
  */
 export const UNFINISHED_BYTES_MAX: number = 4 << 20;
 export const NARROW_WINDOW_BYTES = 2048;

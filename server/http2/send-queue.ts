@@ -20,15 +20,15 @@ export interface QueueHost {
 export class SendQueue implements Holder {
   /** Bytes that are not framed yet. */
   sizeBytes = 0;
-  /** They follow the last byte of a body that is ending. */
+  /** The trailers to send after the last byte of the body. */
   trailers: readonly HeaderField[] | undefined = undefined;
   wantsDrain = false;
-  /** A part counts whole until its last byte is framed. */
+  /** The queue's memory. A part counts in full until its last byte is framed. */
   readonly hold: Hold;
   readonly parts: Uint8Array[] = [];
   readonly #host: QueueHost;
   readonly #stream: Stream;
-  /** The place of the first byte that is not framed yet. */
+  /** The position of the first byte that is not framed yet. */
   #index = 0;
   #offset = 0;
   #movedBytes = 0;
@@ -67,7 +67,7 @@ export class SendQueue implements Holder {
       rest -= count;
       this.#offset = from + count;
       if (this.#offset === bytes.length) {
-        // No longer counted, so it must not stay in memory until the list is compacted.
+        // Drop the part now, since the pool no longer counts its memory.
         parts[this.#index++] = EMPTY_BYTES;
         this.#offset = 0;
       }
@@ -81,7 +81,10 @@ export class SendQueue implements Holder {
     this.#index = 0;
   }
 
-  /** A stream that has a window waits for its turn, so it moves as fast as its connection. */
+  /**
+   * The bytes sent since the last call. A stream with an open window only waits for its turn, so it
+   * is credited with the progress of its whole connection.
+   */
   takeMovedBytes(): number {
     const { dequeuedBytes } = this.#host;
     const hasWindow = this.#host.windowOf(this.#stream) > 0;
@@ -91,7 +94,7 @@ export class SendQueue implements Holder {
     return movedBytes;
   }
 
-  onYield(): void {
+  onEvict(): void {
     this.#host.onStalled(this.#stream);
   }
 }

@@ -38,10 +38,10 @@ export interface SenderOwner {
   /** The peer has left too much output unread. */
   onOutputOverflow(reason: string): void;
   /**
-   * The stream's response must be dropped. `isHoarding` means that the peer keeps requesting
+   * The stream's response must be dropped. `isOverQueueLimit` means that the peer keeps requesting
    * without reading.
    */
-  onExcess(stream: Stream, reason: string, isHoarding: boolean): void;
+  onExcess(stream: Stream, reason: string, isOverQueueLimit: boolean): void;
 }
 
 type Responses = NonNullable<ConnectionOptions['responses']>;
@@ -58,7 +58,10 @@ export class Sender implements StreamSender, QueueHost {
   readonly #encoder: HpackEncoder = new HpackEncoder();
   readonly #queuedBytesMax: number;
   readonly #responses: Responses;
-  /** The output, from when queues add to it until it is empty. Undefined once closed. */
+  /**
+   * The output buffer's memory, held from a queue's first write until the buffer is empty.
+   * Undefined once closed.
+   */
   #outputHold: Hold | undefined;
   #queuedBytes = 0;
   #window: number = DEFAULT_WINDOW_BYTES;
@@ -80,7 +83,7 @@ export class Sender implements StreamSender, QueueHost {
     this.#owner = owner;
     this.#queuedBytesMax = queuedBytesMax;
     this.#responses = responses ?? {
-      pool: new MemoryPool({ limitBytes: Infinity, yields: 'never', soon: () => undefined }),
+      pool: new MemoryPool({ limitBytes: Infinity, eviction: 'never', soon: () => undefined }),
       client: { owner: undefined },
     };
     this.#outputHold = this.openHold();
@@ -168,19 +171,19 @@ export class Sender implements StreamSender, QueueHost {
       if (endStream && !stream.closed) this.#endLocal(stream);
       return true;
     }
-    if (this.#isHoarding(bytes.length)) {
+    if (this.#isOverQueueLimit(bytes.length)) {
       this.#owner.onExcess(stream, 'too many unread responses', true);
       return true;
     }
     if (endStream) stream.advance(Body.ending);
     this.#enqueue(stream, [copyRange(prefix, 0, prefix.length), bytes]);
     const { pool, client } = this.#responses;
-    return mayGoOn(stream, pool.hasRoom(client) ? STREAM_QUEUE_HIGH_BYTES : 0);
+    return acceptsMore(stream, pool.hasRoom(client) ? STREAM_QUEUE_HIGH_BYTES : 0);
   }
 
   sendParts(stream: Stream, parts: readonly Uint8Array[]): boolean {
     if (takesBody(stream)) this.#enqueue(stream, parts);
-    return mayGoOn(stream, 0);
+    return acceptsMore(stream, 0);
   }
 
   sendTrailers(stream: Stream, fields: readonly HeaderField[]): void {
@@ -232,7 +235,7 @@ export class Sender implements StreamSender, QueueHost {
     return this.#initialStreamWindow + stream.sendCredit;
   }
 
-  /** The rest of the output is written or lost within a second. */
+  /** Releases the output's memory, since the rest is written or discarded within a second. */
   close(): void {
     this.#outputHold?.resize(0);
     this.#outputHold = undefined;
@@ -324,8 +327,11 @@ export class Sender implements StreamSender, QueueHost {
     this.#owner.onLocalEnd(stream);
   }
 
-  /** Only bytes already queued count, so a single response may exceed the limits. */
-  #isHoarding(sizeBytes: number): boolean {
+  /**
+   * True if the connection has queued too much. The new bytes are not counted, so a single response
+   * may exceed the limits.
+   */
+  #isOverQueueLimit(sizeBytes: number): boolean {
     const { pool, client } = this.#responses;
     if (this.#queuedBytes > this.#queuedBytesMax) return true;
     if (sizeBytes < QUEUED_BODY_BYTES_MIN || !pool.isOverdrawn) return false;
@@ -411,7 +417,7 @@ function takesBody(stream: Stream): boolean {
 }
 
 /** Returns false if the stream's owner must wait for `onDrain`. */
-function mayGoOn({ queue }: Stream, queuedBytesMax: number): boolean {
+function acceptsMore({ queue }: Stream, queuedBytesMax: number): boolean {
   if (queue === undefined || queue.sizeBytes <= queuedBytesMax) return true;
   queue.wantsDrain = true;
   return false;

@@ -47,7 +47,7 @@ export interface StreamOptions {
   readonly openedTick: number;
 }
 
-/** Where a response is. It only moves forward. An `ending` one ends after its queue. */
+/** The states of a response, in order. An `ending` response ends once its queue is empty. */
 export const Body = { unsent: 0, open: 1, ending: 2, ended: 3 } as const;
 type BodyState = (typeof Body)[keyof typeof Body];
 
@@ -80,7 +80,7 @@ export class Stream implements ServerStream {
    * changing the latter touches no stream.
    */
   sendCredit = 0;
-  /** Undefined until flow control first holds bytes back. */
+  /** The unsent body. Undefined until flow control first holds bytes back. */
   queue: SendQueue | undefined = undefined;
   /** Links of the Sender's lists: streams that can send, and those that wait for their window. */
   previousWaiting: WaitingLink | undefined = undefined;
@@ -115,7 +115,7 @@ export class Stream implements ServerStream {
     return this.queue === undefined ? 0 : this.queue.sizeBytes;
   }
 
-  /** Only the headers open a body, and nothing else can come first. */
+  /** Moves the response to a later state. The first must be `open`, for the headers. */
   advance(body: BodyState): void {
     if (body <= this.#body || (body === Body.open) !== (this.#body === Body.unsent)) {
       broken(`stream ${this.id}: its response cannot go from state ${this.#body} to ${body}`);

@@ -70,7 +70,7 @@ export interface ServerStream {
    * until then consumed bytes open only the connection's window.
    */
   beginMessage(sizeBytes: number): boolean;
-  /** That message is handled, or no longer needed. */
+  /** Reports that the message of `beginMessage` is handled or no longer needed. */
   endMessage(): void;
   /** Lets the peer send `sizeBytes` in all without waiting. */
   growWindow(sizeBytes: number): void;
@@ -147,6 +147,6 @@ export interface ConnectionOptions {
   readonly queuedBytesMax?: number;
   /** For NumberMap: keeps clients from choosing stream ids that are slow to look up. */
   readonly spread?: number;
-  /** Where queued responses are counted, and for whom. */
+  /** The pool and the client that queued responses are charged to. */
   readonly responses?: { readonly pool: MemoryPool; readonly client: Client };
 }

@@ -1,6 +1,6 @@
-// The memory of one request from its first bytes to its handler, for gRPC, JSON and WebSocket
-// alike. The rest of a large request may arrive only when there is memory for all of it. A sender
-// that is slow loses that claim, but not its request: then only what it has sent counts.
+// Accounts for the memory of one gRPC, JSON or WebSocket request until its handler runs. A large
+// request must reserve its full size before the rest of it may arrive. If the sender is slow, the
+// reservation expires, and the request continues with only its received bytes counted.
 
 import type { ClientMemory } from '../../lib/base/client-memory.ts';
 import type { Owner } from '../../lib/base/fair-share.ts';
@@ -9,7 +9,7 @@ import { type Client, Hold, type Holder } from '../../lib/base/memory-pool.ts';
 export type UploadPools = Pick<ClientMemory, 'requests' | 'uploads'>;
 
 export class Upload implements Holder {
-  /** A user, or an address. It loses its oldest request first if it has the most. */
+  /** A user or an address. On overflow, the owner with the most bytes loses its oldest request. */
   readonly owner: Owner;
   readonly #memory: UploadPools;
   readonly #body: Hold;
@@ -20,11 +20,11 @@ export class Upload implements Holder {
   constructor(memory: UploadPools, owner: string, refuse: () => void) {
     this.owner = owner;
     this.#memory = memory;
-    const onYield = (): void => {
+    const onEvict = (): void => {
       this.release();
       refuse();
     };
-    this.#body = new Hold(memory.requests, this, { takeMovedBytes: () => 0, onYield });
+    this.#body = new Hold(memory.requests, this, { takeMovedBytes: () => 0, onEvict });
   }
 
   get heldBytes(): number {
@@ -41,17 +41,17 @@ export class Upload implements Holder {
     this.#body.resize(sizeBytes);
   }
 
-  /** True if the request may arrive whole. Otherwise calls `onRoom` when it may. */
+  /** Reserves the request's full size. Returns true, or calls `onRoom` once it is reserved. */
   claim(client: Client, sizeBytes: number, onRoom: () => void): boolean {
     this.#claim = new Hold(this.#memory.uploads, client, this);
     return this.#claim.take(sizeBytes, onRoom);
   }
 
-  /** The request is whole and waits for the server. If `isLarge`, further uploads wait for it. */
+  /** Counts a complete request that awaits its handler. If `isLarge`, it delays other uploads. */
   keep(client: Client, sizeBytes: number, isLarge: boolean): void {
-    // Any number of lapsed claims can end at once, and would take the share of other users.
-    const staysLapsed = this.#claim?.isLapsed === true && !this.#memory.uploads.hasRoom(client);
-    if (!staysLapsed && (isLarge || this.#claim !== undefined)) {
+    // Many slow uploads can finish at once. Reserving for all would take other users' shares.
+    const staysExpired = this.#claim?.isExpired === true && !this.#memory.uploads.hasRoom(client);
+    if (!staysExpired && (isLarge || this.#claim !== undefined)) {
       this.#claim?.resize(0);
       this.#claim = new Hold(this.#memory.uploads, client);
       this.#claim.resize(sizeBytes);
@@ -70,7 +70,7 @@ export class Upload implements Holder {
     return movedBytes;
   }
 
-  onYield(): void {
-    this.#claim?.lapse();
+  onEvict(): void {
+    this.#claim?.expireReservation();
   }
 }

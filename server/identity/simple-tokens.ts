@@ -54,7 +54,8 @@ export class SimpleTokens implements Tokens {
     if (this.#holders.has(token)) return 0;
     const dot = token.indexOf('.');
     const digits = token.slice(dot + 1);
-    // A token names the entry before its login. etcd waits only for that one, and can refuse it.
+    // A token holds the index before its login's entry. etcd waits only for that index, so it can
+    // refuse a valid token.
     return dot < 0 || !/^\d{1,20}$/.test(digits) ? 0 : Number(digits) + 1;
   }
 

@@ -18,8 +18,8 @@ export interface WaitingCall {
   /** Memory that the call holds while waiting. */
   readonly heldBytes: number;
   /**
-   * Set for a stream, which waits on until the member has caught up with a leader. Its token may
-   * be valid, and clientv3 never resumes a watch that was refused.
+   * The call, if it is a stream. A stream keeps waiting until the member has caught up with a
+   * leader, because its token may be valid, and clientv3 never resumes a refused watch.
    */
   readonly stream?: { readonly finished: boolean };
   readonly proceed: () => void;
@@ -29,7 +29,7 @@ interface TimedCall extends WaitingCall {
   readonly endMs: number;
 }
 
-/** Waits until the member has applied all that its cluster has committed, or for a timeout. */
+/** Waits until the member has applied every committed entry, or for a timeout. */
 export type CatchUp = (done: (isCaughtUp: boolean) => void) => void;
 
 export class WaitingCalls {

@@ -17,7 +17,7 @@ export interface ConnectionContext {
   readonly clock: Clock;
   readonly pump: SocketPump;
   readonly httpBodyBytesMax: number;
-  /** For the bodies of HTTP requests. */
+  /** The memory pools for the bodies of HTTP requests. */
   readonly pools: UploadPools;
 }
 

@@ -38,7 +38,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   readonly #identity: PeerIdentity;
   readonly #engine: ServerConnection;
   readonly #session: GrpcSession;
-  /** What a socket holds that is full. */
+  /** The memory of the unsent bytes while the socket is full. */
   readonly #unsent: Hold;
   /** The last classified head. Repeated heads are the same object. */
   #lastHead: RequestHead | undefined = undefined;
@@ -100,13 +100,13 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#engine.tick();
   }
 
-  /** Its progress is that the socket drains, which releases the hold. */
+  /** Always 0: a socket shows progress by draining, which releases the hold. */
   takeMovedBytes(): number {
     return 0;
   }
 
-  /** A client that reads nothing would not see a GOAWAY either. */
-  onYield(): void {
+  /** Closes the connection without a GOAWAY, which a stalled client would not read. */
+  onEvict(): void {
     this.#context.logger.warn('closed a client connection', {
       'remote-addr': this.#identity.remoteAddress,
       reason: 'the client stopped reading',

@@ -79,7 +79,7 @@ export function nodeHeaders(request: IncomingMessage): Record<string, string> {
   return headers;
 }
 
-/** Whether a body has to claim memory. One that is announced as too large is refused without. */
+/** True if a body must reserve memory. An oversized body is refused, so it needs none. */
 export function isLargeBody(sizeBytes: number, bodyBytesMax: number): boolean {
   return sizeBytes >= FIRST_WINDOW_BYTES && sizeBytes <= bodyBytesMax;
 }

@@ -99,7 +99,7 @@ export const RESUMED_WRITES_MAX = 16;
 export const HTTP_BODIES_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * What the kernel takes for a client beyond the bytes in flight. By default that is up to 4 MiB for
- * each client that has stopped reading, and under cgroup v2 it counts against the memory limit.
+ * The limit on a socket's unsent bytes in the kernel. By default the kernel keeps up to 4 MiB for
+ * each client that has stopped reading, and cgroup v2 counts that against the memory limit.
  */
 export const KERNEL_UNSENT_BYTES: number = 128 * 1024;

@@ -74,7 +74,7 @@ class ListenerGroup implements Listeners {
   readonly #http1: NodeHttpServer | undefined;
   readonly #metrics: ConnectionMetrics | undefined;
   readonly #calls: GrpcServer | undefined;
-  /** For HTTP bodies, whose users are not known before they are whole. */
+  /** Separate pools for HTTP bodies, whose user is unknown until the body is complete. */
   readonly #memory: ClientMemory;
   readonly #servers: Server[] = [];
   /** All accepted connections. The value is set once the protocol is known. */

@@ -8,7 +8,7 @@ import type { RawNode } from '../raft/raw-node.ts';
 import { type MemberId, type Message, MessageType } from '../raft/types.ts';
 import { CUT_OFF_ELECTION_TIMEOUTS, LEADERLESS_PEER_ELECTION_TIMEOUTS } from './limits.ts';
 
-/** One unbroken period without a leader. Each period is another object. */
+/** One unbroken period without a leader. Each period is a new object. */
 export interface LeaderAbsence {
   /** When the period began, on the monotonic clock. */
   readonly sinceMs: number;
@@ -47,7 +47,7 @@ export class LeaderContact {
     this.#leaderlessPeerTicks = LEADERLESS_PEER_ELECTION_TIMEOUTS * electionTicks;
   }
 
-  /** Undefined while proposals may go to Raft. Whoever proposes must ask immediately before. */
+  /** The current leaderless period, if any. Check it immediately before proposing to Raft. */
   absence(): LeaderAbsence | undefined {
     const { raft, clock, logger } = this.#deps;
     if (raft.leader === 0n || raft.isLeaderSilent) {
@@ -77,7 +77,7 @@ export class LeaderContact {
     this.#absence?.leaderlessPeers.set(id, this.#absence.ticks);
   }
 
-  /** Counts ticks, not time, because a process that was paused has had no chance to listen. */
+  /** Updates `isCutOff`. It counts ticks, since a paused process cannot have heard a leader. */
   tick(): void {
     this.absence();
     const absence = this.#absence;

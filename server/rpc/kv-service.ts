@@ -135,8 +135,8 @@ const checkDeleteCommand = (command: Command): Refusal =>
 
 type WriteResult = Extract<ApplyResult, { kind: 'put' | 'deleteRange' | 'txn' }>;
 
-/** While much is unread, a large response leaves its values in the store until they are sent. */
-function fitted<R extends OpResult>(
+/** Unloads the values of a result above `spareBytes`. They are read again as they are sent. */
+function unloadIfLarge<R extends OpResult>(
   reader: KvReader,
   { spareBytes }: UnaryCall,
   encoder: MessageEncoder<R>,
@@ -173,7 +173,7 @@ class ProposedCall<R extends WriteResult> implements ProposalListener, CallConte
     }
     // The kind of an outcome follows from the payload that was proposed, so this is the encoder's
     // own type.
-    this.#result = fitted(this.#reader, this.#call, this.#encoder, outcome as R);
+    this.#result = unloadIfLarge(this.#reader, this.#call, this.#encoder, outcome as R);
     this.#call.respond(this.#encoder, this.#result);
   }
 
@@ -257,7 +257,7 @@ class RangeCall implements ReadListener, CallContent {
       return;
     }
     const { reader, encoders } = this.#deps;
-    this.#result = fitted(reader, this.#call, encoders.range, result);
+    this.#result = unloadIfLarge(reader, this.#call, encoders.range, result);
     this.#call.respond(encoders.range, this.#result);
   }
 
@@ -344,7 +344,7 @@ class ReadTxnCall implements ReadListener, CallContent {
         failCall(this.#call, result);
         return;
       }
-      this.#result = fitted(reader, this.#call, encoders.txn, result);
+      this.#result = unloadIfLarge(reader, this.#call, encoders.txn, result);
       this.#call.respond(encoders.txn, this.#result);
     };
     reader.txn(this.#request, done, this.#call);
@@ -360,7 +360,7 @@ class ReadTxnCall implements ReadListener, CallContent {
 function readTxn(deps: KvServiceDeps, call: UnaryCall, request: TxnRequest): void {
   const read = new ReadTxnCall(deps, call, request);
   if (isSerializableTxn(request)) {
-    // It succeeds without a quorum, which must not pass for a sign that writes do.
+    // This transaction needs no quorum, so its success does not show that writes succeed.
     call.isWrite = false;
     read.read();
   } else deps.proposer.readIndex(read);

@@ -103,20 +103,20 @@ export const LEASES_PER_PIECE = 2000;
 export const VERSION_LENGTH_MAX = 64;
 
 /**
- * The share of its remaining time for which a member that is cut off holds a call of clientv3. That
- * client gives up after 100 attempts; with one endpoint, they then last for 99 % of its timeout.
+ * The fraction of a call's remaining timeout after which it is redirected. clientv3 gives up after
+ * 100 attempts, which then last for 99 % of the timeout if it has only one endpoint.
  */
 export const REDIRECT_DEADLINE_SHARE = 0.05;
 
-/** The same for a login without a deadline, which would otherwise delay a watch by seconds. */
+/** The wait before a login without a deadline is redirected. A longer one delays a new watch. */
 export const REDIRECT_LOGIN_MS = 1000;
 
 /**
- * The least life of a stream on such a member, and what each watcher adds to it. clientv3
- * creates its watchers one round trip after another.
+ * The minimum age of a stream before it is redirected, and the extra time for each watcher.
+ * clientv3 needs one round trip to create each watcher.
  */
 export const REDIRECT_STREAM_MS = 300;
 export const REDIRECT_WATCHER_MS = 5;
 
-/** Calls, and watchers, that are sent away in one turn: a few milliseconds of work. */
+/** The most calls or watchers that are redirected in one turn: a few milliseconds of work. */
 export const REDIRECTS_PER_TICK = 2000;

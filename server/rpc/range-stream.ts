@@ -115,7 +115,7 @@ class RangeStream implements ServerStreamListener {
   readonly #limit: number;
   #request: RangeRequest;
   #chunkKeys = FIRST_CHUNK_KEYS;
-  /** The keys that would have made the last chunk one step long. */
+  /** The number of keys that fill one step, estimated from the last chunk. */
   #stepKeys = FIRST_CHUNK_KEYS;
   #sentKeys = 0;
   #headerRevision = 0;
@@ -166,7 +166,7 @@ class RangeStream implements ServerStreamListener {
 
   readonly #onRoom = (): void => this.next();
 
-  /** The first chunk is read before it asks for room, since a short range needs none. */
+  /** Sends the next chunk. The first is read without a reservation, since it may be short. */
   #sendChunk(): void {
     const call = this.#call;
     if (call.finished || (this.#sentKeys > 0 && !call.reserve(STEP_BYTES, this.#onRoom))) return;

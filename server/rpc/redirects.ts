@@ -1,6 +1,6 @@
-// Sends Go clients away from a member that is cut off, by ending their calls in ways that clientv3
-// repeats on its next endpoint. Other clients would report an error, so their calls keep waiting.
-// A client's other endpoints are unknown here: all of this must also be harmless if it has none.
+// Redirects Go clients from a member that is cut off, by ending their calls with a status that
+// clientv3 retries on its next endpoint. Other clients would report an error, so their calls keep
+// waiting. The member cannot see a client's endpoints, so a redirect must be safe with only one.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, GrpcStatus, OUT_OF_SERVICE } from '../../lib/base/errors.ts';
@@ -21,13 +21,13 @@ import {
 import { hasMoreOps } from './txn-size.ts';
 
 /**
- * The methods that wait for a leader and that clientv3 repeats. Those that write name their call in
- * their proposal, which is therefore dropped when the call ends.
+ * The methods that wait for a leader and that clientv3 retries. A write's proposal refers to its
+ * call, and is dropped when the call ends.
  */
 const REDIRECTED =
   /^\/etcdserverpb\.(KV\/(?!RangeStream)|Lease\/(?!LeaseLeases)|Auth\/|Cluster\/(?!MemberPromote)|Maintenance\/Alarm)/;
 
-/** The status with which a call is sent away. */
+/** The status that ends a redirected call. */
 type Ending = Pick<EtcdError, 'status' | 'message'>;
 
 /** Ends a unary call. clientv3 repeats even a write after this status. */
@@ -50,14 +50,14 @@ const STREAM_ENDING: Ending = {
 
 export interface RedirectDeps {
   readonly absence: () => LeaderAbsence | undefined;
-  /** The call waits for a token that another member has issued. */
+  /** True if the call waits for a token that another member has issued. */
   readonly awaitsToken: (call: GrpcCall) => boolean;
   readonly clock: Clock;
   readonly requestTimeoutMs: number;
 }
 
 interface Waiting {
-  /** Nothing of the call has left this member for as long as this absence lasts. */
+  /** The leaderless period in which the call arrived. It is not forwarded during that period. */
   readonly absence: LeaderAbsence;
   readonly dueMs: number;
   readonly ending: Ending;
@@ -108,7 +108,7 @@ export class Redirects {
     this.#watches.delete(call);
   }
 
-  /** To be called at every heartbeat. */
+  /** Redirects the calls that are due. Call it at every heartbeat. */
   tick(): void {
     const absence = this.#deps.absence();
     for (const [call, waiting] of this.#waiting) {
@@ -120,11 +120,11 @@ export class Redirects {
     for (const [call, { ending }] of due.slice(0, REDIRECTS_PER_TICK)) {
       call.stop(ending.status, ending.message);
     }
-    this.#moveWatches(nowMs);
+    this.#redirectWatches(nowMs);
   }
 
-  /** A client that comes back is served, and is sent away again once it has had time to settle. */
-  #moveWatches(nowMs: number): void {
+  /** Ends the watch streams that are old enough to have created all their watchers. */
+  #redirectWatches(nowMs: number): void {
     let count = 0;
     for (const [call, stream] of this.#watches) {
       const { watcherCount } = stream;
@@ -143,7 +143,8 @@ export class Redirects {
       return {
         kind: 'bidi',
         open: (call) => {
-          // No renewal is read during that wait, and the client has just reached another member.
+          // A stream that waits for its token reads no renewals, so register it now. Its client has
+          // just logged in on another member, which it can therefore reach.
           if (this.#deps.awaitsToken(call)) this.#addStream(call, STREAM_ENDING);
           return method.open(call);
         },
@@ -153,18 +154,21 @@ export class Redirects {
       kind: 'unary',
       handle: (call) => {
         const absence = this.#deps.absence();
-        if (absence !== undefined && isClientV3(call) && this.#waits(call))
+        if (absence !== undefined && isClientV3(call) && this.#needsLeader(call))
           this.#addCall(call, absence);
         method.handle(call);
       },
     };
   }
 
-  #waits(call: UnaryCall): boolean {
+  #needsLeader(call: UnaryCall): boolean {
     return this.#deps.awaitsToken(call) || !isSerializable(call);
   }
 
-  /** A call without a deadline is repeated when it times out here, unless it is a login. */
+  /**
+   * Schedules a call's redirect. Without a deadline, only a login gets one; clientv3 retries other
+   * calls after the member's request timeout.
+   */
   #addCall(call: GrpcCall, absence: LeaderAbsence): void {
     const { startedMs, deadlineMs, path } = call;
     const shareMs = (deadlineMs - startedMs) * REDIRECT_DEADLINE_SHARE;
@@ -181,7 +185,7 @@ export class Redirects {
   }
 }
 
-/** Go programs that use gRPC without clientv3 do not name an API version, and repeat nothing. */
+/** True for clientv3. Plain gRPC clients in Go send no API version, and do not retry. */
 function isClientV3(call: GrpcCall): boolean {
   if (call.peer.isGateway === true || call.metadata('client-api-version') === undefined)
     return false;

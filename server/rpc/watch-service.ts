@@ -126,7 +126,7 @@ class WatchCall implements BidiListener, WatchSink {
     return this.#call.spareBytes < Infinity;
   }
 
-  /** Each stream gets its own copy of large events, so many of them take turns. */
+  /** True if the events must wait. Each stream copies large events, so streams take turns. */
   isFull(events?: readonly WatchEvent[]): boolean {
     if (this.#isFull || this.#awaitsRoom || this.#held !== undefined) return true;
     if (events === undefined || !this.isCrowded) return false;

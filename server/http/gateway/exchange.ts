@@ -44,7 +44,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   /** A handler may answer before this is set. */
   protected call: GatewayCall | undefined = undefined;
   #isOver = false;
-  /** Runs only while the call is queued. */
+  /** The arrival time and the deadline timer, set only while the call is queued. */
   #queued: { readonly sinceMs: number; readonly timer: NodeJS.Timeout } | undefined = undefined;
 
   constructor(
@@ -70,7 +70,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   protected abstract fail(status: GrpcStatusCode, message: string): void;
   protected abstract succeed(): void;
 
-  /** Its time limit counts from its arrival. */
+  /** Starts the deadline timer, since time in the queue counts against the call's timeout. */
   onQueued(): void {
     const timeoutMs = timeoutMsOf(this.request.headers);
     if (!(timeoutMs <= TIMER_MS_MAX)) return;

@@ -43,7 +43,7 @@ export interface GatewayCall {
   end(): void;
   /** All messages given so far are on their way to the client. */
   taken(): void;
-  /** A part of them was written, which is possible only while the client reads. */
+  /** Reports bytes that were written to the socket, which shows that the client is reading. */
   moved(sizeBytes: number): void;
   cancel(): void;
 }

@@ -1,6 +1,6 @@
-// Ends the calls that waited for memory or for their user's turn, while writes do not succeed.
-// Their time limit counts from their arrival, or each would wait for the timeouts of all before it.
-// A burst that the cluster works off has no limit but its clients' deadlines.
+// Times out calls that wait for memory or for their user's turn, but only while writes fail. The
+// timeout counts from a call's arrival; otherwise each would wait out the timeouts of all earlier
+// calls. While writes succeed, only the clients' deadlines apply.
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 

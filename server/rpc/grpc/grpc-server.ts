@@ -49,14 +49,14 @@ export interface GrpcServerOptions {
   readonly extensiveMetrics?: boolean;
   /** Largest request message: --max-request-bytes + GRPC_OVERHEAD_BYTES. */
   readonly messageBytesMax?: number;
-  /** By default, only requests and responses have a limit. */
+  /** The limits of the memory pools. By default, only requests and responses have one. */
   readonly memory?: PoolLimits;
   /** The time limit of calls that are delayed while writes fail (default: none). */
   readonly requestTimeoutMs?: number;
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
   readonly slowCallMs?: number;
-  /** By default unfinished requests are charged to their address. */
+  /** Charges an unfinished request to an owner (default: the client's address). */
   readonly openUpload?: UploadOpener;
   readonly interceptor?: Interceptor;
   readonly onFinished?: FinishObserver;

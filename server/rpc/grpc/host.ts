@@ -22,7 +22,7 @@ import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
 /** Charges a call's unfinished request to its caller. */
 export type UploadOpener = (call: GrpcCall, refuse: () => void) => Upload;
 
-/** A connection as the pools of memory see it. It belongs to the first user that calls on it. */
+/** A connection's identity in the memory pools. Its owner is the first user to call on it. */
 export interface CallClient extends Client {
   owner: Owner;
 }
@@ -35,7 +35,10 @@ export interface CallHost {
   readonly server: SessionServer;
   readonly peer: GrpcPeer;
   readonly client: CallClient;
-  /** Requests up to the first window queue apart, so that the large ones do not hold them up. */
+  /**
+   * A separate pool client for requests that fit the first window, so that they do not queue behind
+   * large ones.
+   */
   readonly smallRequests: CallClient;
   /** Monotonic time of the input being handled; read once per chunk. */
   readonly nowMs: number;

@@ -72,7 +72,7 @@ export const PIECED_RESPONSE_BYTES_MIN: number = 256 * 1024;
 /** For in-process calls, messages of this size or more count until they are written out. */
 export const LOCAL_HELD_BYTES_MIN: number = 64 * 1024;
 
-/** What the socket of such a call holds while it is full, in Node.js and in the kernel. */
+/** The memory of an in-process call's full socket, in Node.js and in the kernel. */
 export const LOCAL_SOCKET_BYTES: number = 256 * 1024;
 
 /** For in-process streams, the unread request bytes allowed, like a receive window. */
@@ -93,5 +93,8 @@ export const FEED_SLICE_MS = 0.5;
 /** Smaller writes never wait for memory. Their number is limited instead. */
 export const GATED_WRITE_BYTES_MIN = 2048;
 
-/** A message in memory is charged whole, so up to this size further turns would only cost time. */
+/**
+ * The largest in-memory message that is sent in one step. It is charged in full anyway, so more
+ * steps would only cost time.
+ */
 export const ONE_STEP_BYTES_MAX: number = 4 * 1024 * 1024;

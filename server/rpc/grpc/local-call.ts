@@ -27,7 +27,7 @@ export interface LocalCallKeeper {
   onLocalFinished(call: ServerCall): void;
 }
 
-/** It is a connection of its own. */
+/** An in-process call. The memory pools treat each as a separate connection. */
 export class LocalCall implements CallStream, CallHost, Holder {
   readonly server: SessionServer;
   readonly peer: GrpcPeer;
@@ -112,7 +112,7 @@ export class LocalCall implements CallStream, CallHost, Holder {
     return movedBytes;
   }
 
-  onYield(): void {
+  onEvict(): void {
     this.server.logger.warn('dropped a response', {
       'remote-addr': this.peer.remoteAddress,
       reason: 'the client stopped reading',
@@ -185,7 +185,7 @@ export class LocalCall implements CallStream, CallHost, Holder {
     this.#keeper.onLocalFinished(call);
     this.server.onCallFinished(call.asCall(), entry, status);
     // Release the call, which references the response's rows while the caller may be slow to send.
-    // That of a response in parts passes on drains and the cancellation.
+    // A response in parts still needs its call, to receive drains and the cancellation.
     if (call.kind === 'unary' && this.#messageBytes === 0) this.#call = undefined;
   }
 

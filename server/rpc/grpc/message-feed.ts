@@ -1,5 +1,5 @@
 // Sends a large message step by step, at the pace of its client. All feeds of a server share one
-// short slice of each turn. What a step produces goes into the stream's queue, so a slow client
+// short slice of each turn. A step's output goes into the stream's queue, so a slow client
 // holds about one step.
 //
 //   queued --step--> the stream is full --onDrain--> queued
@@ -22,7 +22,7 @@ import type { CallStream } from './host.ts';
 import { FEED_SLICE_MS, ONE_STEP_BYTES_MAX } from './limits.ts';
 import type { StreamedMessage } from './types.ts';
 
-/** Why a message ends before its last byte. A client takes none of it then. */
+/** Why a message ends before its last byte. The client then discards all of it. */
 export type FeedFailure = 'lost' | 'wrongSize' | 'stalled';
 
 export interface FeedTarget {
@@ -35,17 +35,17 @@ export interface FeedTarget {
 export class MessageFeed implements Holder {
   readonly target: FeedTarget;
   readonly #feeds: MessageFeeds;
-  /** Room for the next step, or the whole of a message that is in memory. */
+  /** The memory for the next step, or for the whole message if that is already in memory. */
   readonly #room: Hold;
-  readonly #order: Hold;
+  readonly #sortOrder: Hold;
   readonly #sizeBytes: number;
   #message: StreamedMessage | undefined;
   #leftBytes: number;
-  /** What the client had yet to read when its pace was last looked at. */
+  /** The bytes that the client had not read at the last `takeMovedBytes`. */
   #unreadBytes: number;
   #isQueued = false;
 
-  /** The message's prefix was sent. It begins with `resume`. */
+  /** The caller has sent the message's prefix, and starts the feed with `resume`. */
   constructor(
     feeds: MessageFeeds,
     target: FeedTarget,
@@ -59,12 +59,12 @@ export class MessageFeed implements Holder {
     this.#leftBytes = sizeBytes;
     this.#unreadBytes = sizeBytes;
     this.#room = new Hold(feeds.memory.responses, target.client);
-    this.#order = new Hold(feeds.memory.reads, target.client, this);
+    this.#sortOrder = new Hold(feeds.memory.reads, target.client, this);
     if (message.pin === undefined) this.#room.resize(sizeBytes);
-    this.#order.resize(message.heldBytes);
+    this.#sortOrder.resize(message.heldBytes);
   }
 
-  /** The stream takes more. */
+  /** Schedules the next step. Call it when the stream can accept more bytes. */
   resume(): void {
     if (this.#isQueued || this.#message === undefined) return;
     this.#isQueued = true;
@@ -75,10 +75,10 @@ export class MessageFeed implements Holder {
     this.#message?.close();
     this.#message = undefined;
     this.#room.resize(0);
-    this.#order.resize(0);
+    this.#sortOrder.resize(0);
   }
 
-  /** For MessageFeeds. */
+  /** Produces and sends one step. Only MessageFeeds calls it. */
   step(clock: Clock, endMs: number): void {
     const message = this.#message;
     if (message === undefined) return;
@@ -105,13 +105,13 @@ export class MessageFeed implements Holder {
     return this.#isQueued ? Number.POSITIVE_INFINITY : before - this.#unreadBytes;
   }
 
-  onYield(): void {
+  onEvict(): void {
     this.#end('stalled');
   }
 
   /**
-   * A step ends with a whole read of the store, and many feeds may get their room at once. The
-   * reserve grants less than that, so it may be used up by the time of this feed's turn.
+   * Reserves memory for a step and for the store read that may overshoot it. A grant from the
+   * pool's reserve is smaller, so it is requested again if other feeds have used up the reserve.
    */
   #hasRoom(): boolean {
     const room = this.#room;
@@ -126,7 +126,7 @@ export class MessageFeed implements Holder {
 
   #stepBytes(isInMemory: boolean): number {
     if (isInMemory) return this.#sizeBytes <= ONE_STEP_BYTES_MAX ? this.#sizeBytes : STEP_BYTES;
-    // The last batch exceeds the mark, and must still fit the smaller room from the reserve.
+    // The last batch overshoots the step, and must still fit the smaller grant from the reserve.
     return this.#room.sizeBytes === STEP_BYTES ? MEDIUM_RESPONSE_BYTES : STEP_BYTES;
   }
 
@@ -162,7 +162,7 @@ export class MessageFeed implements Holder {
   }
 }
 
-/** The feeds that could go on. Users take turns. */
+/** Schedules the feeds that are ready for a step. Users take turns. */
 export class MessageFeeds {
   readonly memory: ClientMemory;
   readonly #clock: Clock;

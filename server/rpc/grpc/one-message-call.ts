@@ -30,7 +30,7 @@ abstract class OneMessageCall extends ServerCall implements DelayedCall {
   message: Uint8Array = EMPTY_BYTES;
   isWrite = false;
   #request: 'awaited' | 'arriving' | 'whole' | 'deferred' = 'awaited';
-  /** The bytes of a request that was deferred, until a handler has run without deferring it. */
+  /** A copy of a deferred request, kept until a handler runs without deferring it again. */
   #kept: Uint8Array | undefined = undefined;
   #writeHold: Hold | undefined = undefined;
 
@@ -56,11 +56,11 @@ abstract class OneMessageCall extends ServerCall implements DelayedCall {
     this.#request = 'deferred';
     if (this.#kept !== undefined || this.finished) return;
     const { length } = this.message;
-    // The bytes may be borrowed.
+    // Copy the message, since it may be a view of the socket's buffer.
     noteBuffers(length);
     this.#kept = copyToSlab(this.message);
     this.server.delayed.calls.add(this);
-    // Requests that wait make the connection's further ones ask before they arrive.
+    // Count the request as unhandled, so that a backlog narrows the window of new streams.
     if (length >= GATED_WRITE_BYTES_MIN) this.stream.beginMessage(length);
     this.openUpload().keep(this.#clientOf(length), length, length > FIRST_WINDOW_BYTES);
   }
@@ -91,7 +91,10 @@ abstract class OneMessageCall extends ServerCall implements DelayedCall {
     handle(this);
   }
 
-  /** Clients repeat a write that has exceeded its deadline, so it must not have begun. */
+  /**
+   * Ends a delayed call. Clients retry after DeadlineExceeded, so a write that has begun gets
+   * another status.
+   */
   onTimeout(): void {
     if (this.isWrite) this.stop(GrpcStatus.unavailable, ERROR_TABLE.timeout[1]);
     else this.onDeadline();
@@ -191,7 +194,7 @@ abstract class OneMessageCall extends ServerCall implements DelayedCall {
     this.#kept = undefined;
     this.upload.release();
     this.stream.endMessage();
-    // Other calls may take as long as they like once they run.
+    // Only writes remain subject to the timeout once their handler has run.
     if (!this.isWrite) this.server.delayed.calls.delete(this);
   }
 

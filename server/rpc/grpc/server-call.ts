@@ -61,7 +61,10 @@ export interface CutStatus {
   readonly message: string;
 }
 
-/** None says that the request was refused: a write has been applied by then. */
+/**
+ * The statuses of a response that ends early. None is a refusal, since a write has been applied by
+ * then.
+ */
 const CUT_STATUSES: Readonly<Record<FeedFailure, CutStatus>> = {
   lost: {
     code: GrpcStatus.unavailable,
@@ -91,7 +94,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   checkAccess: GrpcCall['checkAccess'] = undefined;
   #cost = 0;
   protected upload: Upload | undefined = undefined;
-  /** Room for the next message. */
+  /** The memory reserved for the next message. */
   #reserved: Hold | undefined = undefined;
   wheelSlot: number = NOT_IN_WHEEL;
   wheelNext: TimedCall | undefined = undefined;
@@ -104,9 +107,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected reader: MessageReader | undefined = undefined;
   protected headersSent = false;
   protected extra: HeaderField[] | undefined = undefined;
-  /** Sends a large message. That of a unary call outlives the call. */
+  /** The feed that sends a large message. It can outlive a unary call. */
   protected feed: MessageFeed | undefined = undefined;
-  /** Operations queued after it. */
+  /** Operations to run once the feed has finished. */
   #later: (() => unknown)[] | undefined = undefined;
 
   constructor(host: CallHost, stream: CallStream, head: RequestHead, start: CallStart) {
@@ -137,8 +140,8 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   reserve(sizeBytes: number, onRoom: () => void): boolean {
     if (this.finished || sizeBytes <= this.spareBytes) return true;
     if (this.#reserved === undefined) {
-      // Room that is not used after all goes to those who wait.
-      const unused = { takeMovedBytes: () => 0, onYield: () => this.#reserved?.resize(0) };
+      // An unused reservation counts as stalled, so the pool reclaims it for waiting clients.
+      const unused = { takeMovedBytes: () => 0, onEvict: () => this.#reserved?.resize(0) };
       this.#reserved = new Hold(this.server.memory.responses, this.host.client, unused);
     }
     return this.#reserved.sizeBytes > 0 || this.#reserved.take(sizeBytes, onRoom);
@@ -277,7 +280,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   protected countSent(sizeBytes: number): void {
-    // A message that did not ask for room must not end the wait for it.
+    // Release only a granted reservation: resizing a pending one would cancel it.
     if (this.#reserved !== undefined && this.#reserved.sizeBytes > 0) this.#reserved.resize(0);
     this.entry.metrics.sent.inc();
     this.server.bytes.sent.add(sizeBytes);
@@ -318,7 +321,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected sendStreamed(message: StreamedMessage, sizeBytes: number): void {
     const wantsMore = this.sendPrefix(sizeBytes);
     this.startFeed(message, sizeBytes, (status) => {
-      if (status === undefined) this.#onFed();
+      if (status === undefined) this.#onFeedDone();
       else this.stop(status.code, status.message);
     });
     if (wantsMore) this.feed?.resume();
@@ -356,7 +359,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   /** After a large message, runs the queued operations and then signals drain. */
-  #onFed(): void {
+  #onFeedDone(): void {
     const later = this.#later ?? [];
     this.#later = undefined;
     // If one of them is large too, the rest are queued again.
@@ -445,7 +448,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 }
 
-/** A message that is in memory, and too large to encode at once. */
+/** Wraps an in-memory message that is too large to encode at once. */
 function inPieces<T>(
   encoder: MessageEncoder<T>,
   value: T,

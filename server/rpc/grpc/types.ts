@@ -30,8 +30,8 @@ export interface MessageEncoder<T> {
   /** Returns the offset after the last byte. */
   write(value: T, out: Uint8Array, offset: number): number;
   /**
-   * Yields the same bytes like `StreamedMessage.pieces`, if the message is too large to encode at
-   * once. Otherwise returns undefined.
+   * Yields the encoded message in pieces, as `StreamedMessage.pieces` does, if it is too large to
+   * encode at once. Otherwise returns undefined.
    */
   pieces?(value: T, sizeBytes: number): Iterator<Uint8Array, void> | undefined;
   /** Returns undefined unless the message is to be read from the store while it is sent. */
@@ -43,7 +43,7 @@ export interface StreamedMessage {
   readonly pieces: Iterator<Uint8Array, void>;
   /** Memory that it holds until it is closed. */
   readonly heldBytes: number;
-  /** Keeps what the remaining pieces need in the store. Without one, they are in memory. */
+  /** Keeps the remaining pieces' records in the store. Undefined if the message is in memory. */
   readonly pin?: { readonly isLost: boolean; sentBytes: number };
   close(): void;
 }
@@ -83,14 +83,14 @@ export interface GrpcCall {
   readonly finished: boolean;
   /** True when the peer, the deadline or the connection ended the call before the handler did. */
   readonly cancelled: boolean;
-  /** The largest response that may be built whole now: Infinity, unless much is unread. */
+  /** The largest response that may be built in memory now. Infinity until the pool is half full. */
   readonly spareBytes: number;
   /**
    * True if a message of this size may be sent now. Otherwise calls `onRoom` once there is room,
    * which is then kept for the next message.
    */
   reserve(sizeBytes: number, onRoom: () => void): boolean;
-  /** Where a read for this call counts its rows. */
+  /** Creates the hold that the rows of this call's read are charged to. */
   openRows(): Hold;
   /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
   attachment: unknown;
@@ -133,11 +133,11 @@ export interface RequestCall extends GrpcCall {
    * returns. Copy anything that must outlive it; decoders that copy key and value suffice.
    */
   message: Uint8Array;
-  /** True once `write` has let it run, unless the handler finds that it needs no quorum. */
+  /** True once `write` has run the handler. The handler clears it if it needs no quorum. */
   isWrite: boolean;
   /** Keeps the request for `proceed`, and counts its memory. May end the call. */
   defer(): void;
-  /** Runs the handler of a deferred call, unless that has ended. */
+  /** Runs the handler of a deferred call, unless the call has ended. */
   proceed(handle: (call: this) => void): void;
   /** Runs the handler of a write, now or when there is memory for it. */
   write(handle: (call: this) => void): void;

@@ -26,7 +26,7 @@ export interface AdmissionDeps {
   readonly memory: () => ClientMemory;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  /** What the users' queues share. */
+  /** The limit on the bytes in all users' queues together. */
   readonly queuedBytesMax: number;
   readonly endsStreams: boolean;
   readonly onRootCall: (remoteAddress: string) => void;
@@ -47,7 +47,7 @@ export class Admission {
     this.#guard = deps.endsStreams ? new StreamGuard(deps.auth, deps.nameOf) : undefined;
     const soon = (task: () => void): void => deps.scheduler.soon(task);
     const limitBytes = ANONYMOUS_BODY_BYTES_MAX;
-    this.#anonymous = new MemoryPool({ limitBytes, yields: 'overflow', soon });
+    this.#anonymous = new MemoryPool({ limitBytes, eviction: 'overflow', soon });
     deps.settings.onAccountsChanged = () => {
       this.#generation++;
       this.#guard?.check();
@@ -100,7 +100,7 @@ export class Admission {
     const { auth } = this.#deps;
     // A method is only given calls of its own kind.
     const serve = method.handle as (call: RequestCall) => void;
-    // After the user's limits, so that a write that is refused takes no memory from others.
+    // Reserve memory after checking the user's limits, so that a refused write takes none.
     const run = schedule === 'write' ? (call: RequestCall): void => call.write(serve) : serve;
     const guard = method.kind === 'serverStream' ? this.#guard : undefined;
     const isLogin = schedule === 'login';

@@ -6,19 +6,19 @@ import { Hold, MemoryPool } from '../../../lib/base/memory-pool.ts';
 const MIB = 2 ** 20;
 const PACE = { bytes: 100, ticks: 5 };
 
-function rigOf(yields = PACE) {
+function rigOf(eviction = PACE) {
   const tasks = [];
   const told: string[] = [];
-  const pool = new MemoryPool({ limitBytes: 16 * MIB, yields, soon: (task) => tasks.push(task) });
+  const pool = new MemoryPool({ limitBytes: 16 * MIB, eviction, soon: (task) => tasks.push(task) });
   const turn = () => {
     for (const task of tasks.splice(0)) task();
   };
   const open = (name, client = { owner: undefined }, bytesPerTick = 0) => {
-    const onYield = () => {
+    const onEvict = () => {
       told.push(`${name} yields`);
       hold.resize(0);
     };
-    const hold = new Hold(pool, client, { takeMovedBytes: () => bytesPerTick, onYield });
+    const hold = new Hold(pool, client, { takeMovedBytes: () => bytesPerTick, onEvict });
     return Object.assign(hold, {
       ask: (mebibytes) => hold.take(mebibytes * MIB, () => told.push(name)),
       holding: (mebibytes) => hold.resize(mebibytes * MIB) ?? hold,
@@ -141,10 +141,10 @@ it('makes stalled holders yield without a waiter once the reserve is used up too
   expect(told).toEqual(['a yields']);
 });
 
-it('counts a lapsed hold against its own connection only', () => {
+it('counts an expired reservation against its own connection only', () => {
   const { pool, open } = rigOf();
   const slow = open('').holding(16);
-  slow.lapse();
+  slow.expireReservation();
   expect([open('', slow.client).ask(1), open('').ask(1)]).toEqual([false, true]);
   slow.resize(0);
   expect([pool.heldBytes, pool.bytesOf(slow.client)]).toEqual([MIB, 0]);
@@ -160,7 +160,7 @@ it('evicts the oldest request of the owner with the most, when it overflows', ()
 
 it('refuses to go on with a holder that does not yield', () => {
   const { pool, open, tick } = rigOf();
-  const holder = { takeMovedBytes: () => 0, onYield: () => undefined };
+  const holder = { takeMovedBytes: () => 0, onEvict: () => undefined };
   new Hold(pool, { owner: undefined }, holder).resize(16 * MIB);
   open('').ask(1);
   expect(() => tick(PACE.ticks)).toThrow('kept its memory');

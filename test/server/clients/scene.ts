@@ -127,7 +127,7 @@ export async function play(server: SimServer, scene: Scene): Promise<void> {
   await server.close();
   const { memory, callCount, delayed } = server.grpc;
   for (const [name, pool] of Object.entries(memory)) {
-    invariant(pool.heldBytes === 0 && !pool.isWanted, `${name} keeps ${pool.heldBytes} bytes`);
+    invariant(pool.heldBytes === 0 && !pool.hasWaiters, `${name} keeps ${pool.heldBytes} bytes`);
   }
   invariant(callCount + delayed.calls.size === 0, 'calls outlive their connections');
   invariant(server.world.store.pins.oldest === Infinity, 'a pin outlives its response');

@@ -1,4 +1,4 @@
-// Goal: a slow upload that arrives after all takes no room from other users. Method: claims lapse
+// Goal: a slow upload that arrives after all takes no room from other users. Method: claims expire
 // in a pool of four requests. A failure means that one user's backlog blocks every large write.
 import { expect, it } from 'vitest';
 import { ClientMemory } from '../../../lib/base/client-memory.ts';
@@ -15,7 +15,7 @@ function afterSlowUploads(count: number) {
   };
   const slow = Array.from({ length: count }, () => {
     const begun = begin('slow');
-    begun.upload.onYield();
+    begun.upload.onEvict();
     return begun;
   });
   for (const { upload, client } of slow) upload.keep(client, MB, true);

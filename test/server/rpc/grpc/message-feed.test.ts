@@ -145,7 +145,7 @@ it('drops clients that stall, if they hold all memory', async () => {
   await serve(messages, MIB);
   for (const _ of stalled) open();
   await expect
-    .poll(() => [messages.length, rig.server.memory.responses.isWanted])
+    .poll(() => [messages.length, rig.server.memory.responses.hasWaiters])
     .toEqual([1, true]);
   expect(rig.server.memory.responses.heldBytes).toBeLessThan(2 * MIB);
   expect(await countFields(open())).toBe(4096);

@@ -78,7 +78,7 @@ it.each([
 it('lets small writes and large reads pass writes that wait', async () => {
   const session = connect();
   for (let i = 0; i < 2; i++) new PacedCall(session, 'T/Write', Buffer.alloc(MIB));
-  await expect.poll(() => rig.server.memory.writes.isWanted).toBe(true);
+  await expect.poll(() => rig.server.memory.writes.hasWaiters).toBe(true);
   for (const sizeBytes of [100, 4000]) new PacedCall(session, 'T/Write', Buffer.alloc(sizeBytes));
   expect(await new PacedCall(session, 'T/Read', Buffer.alloc(MIB)).status()).toBe('0');
   expect(running.map(({ bytes }) => bytes.length)).toEqual([MIB, 100, 4000]);
