@@ -4,6 +4,7 @@
 import { findCondition } from '../api/conditions.ts';
 import type { Observed } from '../model/observed.ts';
 import { type Plan, plan } from './plan.ts';
+import { ROLL_WAITS } from './rollout/roll.ts';
 
 type SlotState = 'unseen' | 'queued' | 'rolling' | 'exempt';
 
@@ -50,9 +51,9 @@ function nextState(before: SlotState, { rollState, status }: Plan, slots: Slots)
     const isHealthy = (status.readyReplicas ?? 0) >= Math.max(status.replicas ?? 0, 1);
     return before === 'rolling' && !isHealthy ? before : 'exempt';
   }
-  const reason = findCondition(status.conditions, 'Progressing')?.reason;
+  const { reason, message = '' } = findCondition(status.conditions, 'Progressing') ?? {};
   if (reason === 'PodRefused' || reason === 'Paused' || reason === 'InvalidSpec') return 'queued';
-  if (reason === 'OutsideWindow') return 'queued';
+  if (reason === 'OutsideWindow' || message.startsWith(ROLL_WAITS)) return 'queued';
   if (before === 'rolling') return before;
   // The previous operator process had started this roll.
   if (before === 'unseen' && rollState === 'mixed' && slots.limit > 0) return 'rolling';

@@ -19,6 +19,9 @@ import { canStopVoter, quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 
+/** Begins the message of a roll whose members are all healthy, but must not be stopped. */
+export const ROLL_WAITS = 'the roll waits';
+
 /** The smallest cluster that keeps its quorum while one voter is stopped. */
 const VOTERS_TO_HIDE_A_STOP = 3;
 
@@ -80,7 +83,7 @@ function whyKept(view: ClusterView, member: MemberView): string | undefined {
   const isAtQuota = hasSpace && observed.alarms?.some(({ type }) => type === 'NOSPACE') === true;
   if (isOnCordonedNode(view, member)) {
     const node = member.pod?.spec.nodeName;
-    return `the volume of ${member.name} may be bound to the cordoned node ${node}: uncordon or drain it`;
+    return `the volume of ${member.name} may be bound to the cordoned node ${node}: uncordon or drain it, or delete the Pod if its volume can move`;
   }
   if (isAtQuota || counts.voters < VOTERS_TO_HIDE_A_STOP) return undefined;
   return whyNeeded(view, member, counts.voters);
@@ -88,7 +91,7 @@ function whyKept(view: ClusterView, member: MemberView): string | undefined {
 
 /** This wait may be long, and more members may end it, so scaling goes on. */
 function awaitKept(view: ClusterView, old: readonly MemberView[]): Step {
-  const message = `the roll waits: ${old.map((member) => whyKept(view, member)).join('; ')}`;
+  const message = `${ROLL_WAITS}: ${old.map((member) => whyKept(view, member)).join('; ')}`;
   return scale(view) ?? { actions: [], reason: 'WaitingForHealth', message, isMoving: false };
 }
 

@@ -94,3 +94,13 @@ it.each(['Disk', 'EmptyDir'] as const)('repairs a queued cluster on %s', (medium
   expect(world.api.cluster?.status?.readyReplicas).toBe(3);
   expect([oldPods(world), reasonOf(world)]).toEqual([2, 'RollQueued']);
 });
+
+it('gives the slot of a roll that waits for a cordoned node to the next cluster', () => {
+  const [first, second, slots] = [outdated(), outdated(), new RollSlots(1)];
+  first.cordoned.add(first.observe(0).pods[0].spec.nodeName);
+  run(slots, [first, second], 100);
+  expect([first, second].map(oldPods)).toEqual([1, 0]);
+  first.cordoned.clear();
+  run(slots, [first, second], 30);
+  expect(oldPods(first)).toBe(0);
+});
