@@ -105,7 +105,10 @@ export class ObjectWriter {
       object,
       this.#signal,
     );
-    this.#remember(kind, answer);
+    // The CRD of an earlier release drops new fields. The cache keeps them, because the planner
+    // takes no step until a member's status is stored, and would write it again in every round.
+    const written = kind === 'EtcdMember' && { status: object.status };
+    this.#remember(kind, { ...recordAt(answer), ...written });
   }
 
   /** Merges `change` into the object that has this UID. */

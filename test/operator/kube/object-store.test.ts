@@ -320,6 +320,21 @@ describe('writes', () => {
     });
   });
 
+  it('of a member stay in the cache if an older CRD drops a field', async () => {
+    await startWithCluster();
+    const member = {
+      kind: 'EtcdMember',
+      metadata: { name: 'main-a' },
+      spec: { clusterName: 'main' },
+    };
+    const stored = server.put(MEMBERS, { ...member, status: { phase: 'Voter' } });
+    await expect.poll(() => store.caches.EtcdMember.size).toBe(1);
+    server.put = () => stored;
+    const status = { phase: 'Voter', nodeName: 'a' };
+    await objects.perform(seen(), { ...stored.metadata, kind: 'patchMember', status }, stop.signal);
+    expect(store.caches.EtcdMember.get('db', 'main-a').status).toEqual(status);
+  });
+
   it('delete the object that was meant, or nothing', async () => {
     await startWithCluster();
     putPod('main-a');
