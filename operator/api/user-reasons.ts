@@ -10,7 +10,7 @@ export const USER_REASONS = {
   UserPending: 'The user, its role or its Secret is being created or changed. Wait.',
   ClusterMissing: 'There is no EtcdCluster of this name in the namespace.',
   ClusterUnavailable:
-    'The EtcdCluster does not answer; the message says why. The operator retries.',
+    'The EtcdCluster does not answer; the message says why. The operator retries. Ready turns Unknown for a user that was ready and cannot be checked.',
   ClusterTakingOver:
     'The EtcdCluster is taking over another cluster. Users, limits and quotas wait until that is done.',
   AuthNotEnabled: 'The EtcdCluster has authentication disabled. Set its spec.auth.enabled.',

@@ -64,6 +64,8 @@ interface Work {
   readonly known: KnownUser;
   readonly endpoints: readonly MemberEndpoint[];
   readonly signals: RoundSignals;
+  /** Set once the round has found that the user differs from its spec. */
+  hasChanges?: boolean;
 }
 
 export async function runUserRound(
@@ -76,7 +78,8 @@ export async function runUserRound(
   const objects = ports.kube.observe(key);
   const endpoints = objects === undefined ? [] : endpointsOf(objects);
   let acts = 0;
-  let waitMs = USER_LOOK_MS;
+  const authenticated = findCondition(seen.cluster?.status?.conditions, 'Authenticated');
+  let waitMs = authenticated?.status === 'Unknown' ? USER_WAIT_MS : USER_LOOK_MS;
   let failure: { readonly action: string; readonly cause: unknown } | undefined;
   for (const user of all) {
     if (signals.stopping.aborted) return { kind: 'stopped', acts };
@@ -110,6 +113,7 @@ async function lookAfter(ports: UserRoundPorts, work: Work): Promise<number> {
     Math.abs(clock.nowMs() - (last?.atMs ?? 0)) < lookMsOf(known.user);
   if (judged === undefined && isReady(known.user) && isFresh) return 0;
   const step = judged ?? planUser(await ask(ports, work), clock.nowMs());
+  work.hasChanges = step.acts.length > 0;
   for (const act of step.acts) {
     if (signals.stopping.aborted) return 0;
     await perform(ports, work, act);
@@ -154,7 +158,7 @@ async function writeStatus(
   const signal = AbortSignal.any([signals.ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   await users.writeStatus({ ...user, status }, signal);
   const [was, is] = [user.status, status].map((of) => findCondition(of?.conditions, 'Ready'));
-  if (acts.length === 0 && is?.status === 'False' && is.reason !== was?.reason) {
+  if (acts.length === 0 && is !== undefined && is.status !== 'True' && is.reason !== was?.reason) {
     users.recordEvent(user, normal('Waiting', `${is.reason}: ${is.message}`));
   }
   return true;
@@ -166,7 +170,8 @@ async function tellFailure(ports: UserRoundPorts, work: Work, cause: unknown): P
   if (refusal?.isFinal === true) {
     ports.users.recordEvent(user, warning('WriteRefused', refusal.message));
   }
-  const status = unavailable(user, messageOf(cause), ports.clock.nowMs());
+  const failure = { message: messageOf(cause), isUnread: work.hasChanges !== true };
+  const status = unavailable(user, failure, ports.clock.nowMs());
   // If this write fails, the next round reports the failure.
   await writeStatus(ports, work, { acts: [], status }).catch(() => undefined);
 }

@@ -15,12 +15,13 @@ import {
 } from '../../api/etcd-user.ts';
 import type { EtcdUserStatus } from '../../api/gen/etcd-user.ts';
 import { isTakingOver } from '../../api/takeover.ts';
-import { formatTime } from '../../api/time.ts';
+import { formatTime, parseTime } from '../../api/time.ts';
 import type { UserReason } from '../../api/user-reasons.ts';
 import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/users.ts';
+import { CONDITION_AGE_MS_MAX } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { credentialsOf, keepSecret } from './credentials.ts';
 import { overlap, permissionsOf } from './permissions.ts';
@@ -29,6 +30,8 @@ import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 interface Verdict {
   readonly reason: UserReason;
   readonly message: string;
+  /** True if a read failed, which does not show that anything is wrong with the user. */
+  readonly isUnread?: boolean;
 }
 
 const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created' };
@@ -38,7 +41,7 @@ export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined
   const { user } = known;
   const { metadata } = user;
   if (metadata.deletionTimestamp !== undefined) return leave(known);
-  const trouble = problemWith(known);
+  const trouble = problemWith(known, nowMs);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   if (metadata.finalizers?.includes(USER_FINALIZER) === true) return undefined;
   const event = normal('FinalizerAdded', `operator now manages the user ${usernameOf(user)}`);
@@ -72,8 +75,12 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
 }
 
 /** The status to report when a request failed. */
-export function unavailable(user: EtcdUser, message: string, nowMs: number): EtcdUserStatus {
-  return statusOf(user, { reason: 'ClusterUnavailable', message }, nowMs);
+export function unavailable(
+  user: EtcdUser,
+  failure: Omit<Verdict, 'reason'>,
+  nowMs: number,
+): EtcdUserStatus {
+  return statusOf(user, { reason: 'ClusterUnavailable', ...failure }, nowMs);
 }
 
 /** The etcd account of an EtcdUser. */
@@ -85,7 +92,7 @@ export function accountOf({ user, cluster }: KnownUser): WantedAccount {
   return { user: username, role: username, ...secret };
 }
 
-function problemWith({ user, cluster, all }: KnownUser): Verdict | undefined {
+function problemWith({ user, cluster, all }: KnownUser, nowMs: number): Verdict | undefined {
   const problems = validateUser(user);
   if (problems.length > 0) return { reason: 'InvalidSpec', message: problemsText(problems) };
   const name = user.spec.clusterName;
@@ -108,8 +115,11 @@ function problemWith({ user, cluster, all }: KnownUser): Verdict | undefined {
   }
   const authenticated = findCondition(cluster.status?.conditions, 'Authenticated');
   if (authenticated?.status === 'True' || authenticated?.reason === 'ReadFailed') return undefined;
+  const isUnread = authenticated?.reason === 'NoContact';
+  const ageMs = nowMs - (parseTime(authenticated?.lastTransitionTime) ?? 0);
+  if (isUnread && ageMs < CONDITION_AGE_MS_MAX) return undefined;
   const message = authenticated?.message ?? 'it has not started';
-  return { reason: 'ClusterUnavailable', message: `EtcdCluster ${name}: ${message}` };
+  return { reason: 'ClusterUnavailable', message: `EtcdCluster ${name}: ${message}`, isUnread };
 }
 
 /** The EtcdUser that holds the username keeps it. If none does, the oldest gets it. */
@@ -127,7 +137,11 @@ function problemWithSecret({ user, login, certificate }: ObservedUser): Verdict 
   const secret = login ?? certificate;
   const name = userSecretName(user);
   if (secret?.kind === 'unknown') {
-    return { reason: 'ClusterUnavailable', message: `Secret ${name}: ${secret.message}` };
+    return {
+      reason: 'ClusterUnavailable',
+      message: `Secret ${name}: ${secret.message}`,
+      isUnread: true,
+    };
   }
   if (secret?.kind === 'present' && !secret.isOwn) {
     return { reason: 'SecretTaken', message: `Secret ${name} does not belong to this EtcdUser` };
@@ -186,11 +200,17 @@ function actOf(change: AuthCall): UserAct {
   return { kind: 'changeAuth', change, event: normal(reason, textOf(change)) };
 }
 
-function statusOf(user: EtcdUser, { reason, message }: Verdict, nowMs: number): EtcdUserStatus {
+function statusOf(
+  user: EtcdUser,
+  { reason, message, isUnread }: Verdict,
+  nowMs: number,
+): EtcdUserStatus {
   const { metadata, status = {} } = user;
   const generation = metadata.generation ?? 0;
   const isReady = reason === 'UserReady';
-  const draft = { type: 'Ready', status: isReady ? 'True' : 'False', reason, message } as const;
+  const before = findCondition(status.conditions, 'Ready')?.status ?? 'False';
+  const otherwise = isUnread && before !== 'False' ? 'Unknown' : 'False';
+  const draft = { type: 'Ready', status: isReady ? 'True' : otherwise, reason, message } as const;
   return {
     ...status,
     observedGeneration: generation,

@@ -5,7 +5,7 @@ import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import { type EtcdUser, validateUser } from '../../../operator/api/etcd-user.ts';
 import { credentialsOf } from '../../../operator/reconcile/users/credentials.ts';
 import { overlap, permissionsOf } from '../../../operator/reconcile/users/permissions.ts';
-import { judgeUser, planUser } from '../../../operator/reconcile/users/plan.ts';
+import { judgeUser, planUser, unavailable } from '../../../operator/reconcile/users/plan.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';
 
 function userOf(name: string, rest: Partial<EtcdUser['spec']> = {}): EtcdUser {
@@ -114,5 +114,39 @@ describe('a user', () => {
       'deleted "/own/" to "/own0"',
       'the user a is gone from the cluster',
     ]);
+  });
+});
+
+describe('the condition of a ready user', () => {
+  const conditions = [{ type: 'Ready', status: 'True', reason: 'UserReady' }];
+  const user = { ...userOf('a'), status: { username: 'a', conditions } };
+
+  it.each([
+    ['Unknown', 'NoContact', 5_000, undefined],
+    ['Unknown', 'NoContact', 30_000, 'Unknown'],
+    ['Unknown', 'ScaledToZero', 0, 'False'],
+    ['False', 'LoginRefused', 0, 'False'],
+  ])('with Authenticated=%s %s for %i ms turns %s', (status, reason, nowMs, turned) => {
+    const lastTransitionTime = new Date(0).toISOString();
+    const cluster = {
+      ...exampleCluster({ auth: { enabled: true, rootSecretRef: { name: 'root' } } }),
+      status: { conditions: [{ type: 'Authenticated', status, reason, lastTransitionTime }] },
+    };
+    const step = judgeUser({ user, cluster, all: [user] }, nowMs);
+    expect(step?.status.conditions[0].status).toBe(turned);
+  });
+
+  it('turns Unknown if its own read fails, and False if a change fails', () => {
+    const failed = (of, isUnread) => unavailable(of, { message: 'timeout', isUnread }, 0);
+    const login = { kind: 'unknown', message: 'timeout' };
+    const statuses = [
+      failed(user, true),
+      planUser({ user, all: [user], login }, 0).status,
+      failed(user, false),
+      failed(userOf('new'), true),
+    ];
+    expect(statuses.map((each) => each.conditions[0].status).join()).toBe(
+      'Unknown,Unknown,False,False',
+    );
   });
 });
