@@ -25,7 +25,7 @@ interface Known {
   readonly isForbidden: boolean;
 }
 
-type Nodes = Pick<ObservedObjects, 'nodes' | 'listedNodes'>;
+type Nodes = Pick<ObservedObjects, 'nodes' | 'unreadNodes' | 'listedNodes'>;
 
 export class NodeReader {
   readonly #api: KubeApi;
@@ -63,7 +63,8 @@ export class NodeReader {
       pods.some(({ status }) => status?.unschedulable) ||
       [...found.values()].some(({ isReady }) => !isReady);
     const listed = isPlaceSought && found.size > 0 ? await this.#list(within) : {};
-    return { ...listed, nodes: new Map([...(listed.nodes ?? []), ...found]) };
+    const unreadNodes = [...names].filter((name) => !this.#known.has(name));
+    return { ...listed, unreadNodes, nodes: new Map([...(listed.nodes ?? []), ...found]) };
   }
 
   #list(signal: AbortSignal): Promise<Nodes> {

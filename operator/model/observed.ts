@@ -241,6 +241,8 @@ export interface ObservedObjects {
   readonly requests?: ReadonlyMap<string, ObservedRequest>;
   /** The members' Nodes, if the operator may read them. While a voter is down, also others. */
   readonly nodes?: ReadonlyMap<string, ObservedNode>;
+  /** The members' Nodes for which every request so far has failed with a temporary error. */
+  readonly unreadNodes?: readonly string[];
   /** How many of the schedulable Nodes are among `nodes`; undefined if they were not listed. */
   readonly listedNodes?: 'all' | 'some';
   /** The DNS domain of the Kubernetes cluster. */

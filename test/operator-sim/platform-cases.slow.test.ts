@@ -160,6 +160,33 @@ describe('a member whose node', () => {
     },
   );
 
+  it('is drained for long outlasts a failed read of the Nodes by a new operator', () => {
+    const world = settled();
+    const [name] = followers(world);
+    world.drain(world.nodeOf(name));
+    world.run(35 * MINUTE_MS);
+    editObserved(world, (seen) => {
+      const unreadNodes = [...seen.nodes.keys()];
+      Object.assign(seen, { nodes: new Map(), listedNodes: undefined, unreadNodes });
+    });
+    world.run(MINUTE_MS);
+    expect(world.api.members.get(name).status.phase).toBe('Voter');
+  });
+
+  it('has no room for its larger Pod halts the roll', () => {
+    const world = settled();
+    world.startChance = 0;
+    world.rules.checkAction = () => {};
+    const problem = 'Unschedulable: 0/3 nodes are available: 3 Insufficient memory.';
+    const status = { phase: 'Pending', ready: false, unschedulable: true, problem };
+    editObserved(world, (seen) => {
+      seen.pods = seen.pods.map((pod) => (pod.status.ready ? pod : { ...pod, status }));
+    });
+    edit(world, withMemory('64Gi'));
+    world.run(8 * MINUTE_MS);
+    expect(says(world, 'Progressing')).toMatch(/^False RollHalted: .*Insufficient memory/);
+  });
+
   it('is cordoned is not rolled', () => {
     const world = settled();
     const [name] = followers(world);

@@ -160,5 +160,6 @@ function outlook(view: ClusterView, member: MemberView): readonly string[] {
     ? `${name} will be replaced at ${formatTime(dueMs)} unless it recovers`
     : `${name} is not replaced ${pod === undefined ? 'while it has no Pod' : 'in this state'}`;
   if (cause === undefined) return [fate];
-  return [cause, fate, `to replace it now: kubectl delete etcdmember ${name}`];
+  const command = `kubectl delete etcdmember ${name} -n ${view.context.namespace}`;
+  return [cause, fate, `to replace it now: ${command}`];
 }

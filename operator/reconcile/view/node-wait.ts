@@ -2,7 +2,7 @@
 // replacement beside another voter would turn minutes of maintenance into a lasting risk. Unless a
 // new member would be placed as well, the wait is:
 //
-//    the node is ready, but cordoned or full       for as long as that lasts
+//    the node is ready, but cordoned               for as long as that lasts
 //    it is cordoned, and down or unreadable        six times replacement.unhealthyAfter
 //    it is down, and that field is not set         three times
 //    it is deleted                                 none
@@ -75,19 +75,20 @@ function absenceOf(view: ClusterView, member: MemberView, pod: Pod): Absence | u
     hasOtherPlace: hasEqualPlace(view, member, pod),
   });
   if (node === undefined) {
-    const isDeleted = name !== undefined && (view.observed.nodes?.size ?? 0) > 0;
+    const { nodes, unreadNodes = [] } = view.observed;
+    const isUnread = unreadNodes.includes(name ?? '');
+    const isDeleted = name !== undefined && !isUnread && (nodes?.size ?? 0) > 0;
     if (isDeleted || !CORDONED.test(problem)) return undefined;
-    return absence('seems to be cordoned', CORDONED_NODE_WAIT_FACTOR);
+    // One failed request must not end a wait that is already longer than the limit.
+    const waitFactor = isUnread ? Number.POSITIVE_INFINITY : CORDONED_NODE_WAIT_FACTOR;
+    return absence('seems to be cordoned', waitFactor);
   }
   if (isOnCordonedNode(view, member)) {
     return node.isReady
       ? absence('is cordoned', Number.POSITIVE_INFINITY)
       : absence('is cordoned and not ready', CORDONED_NODE_WAIT_FACTOR);
   }
-  if (node.isReady) {
-    return FULL.test(problem) ? absence('has no room', Number.POSITIVE_INFINITY) : undefined;
-  }
-  if (view.cluster.spec.replacement?.unhealthyAfter !== undefined) return undefined;
+  if (node.isReady || view.cluster.spec.replacement?.unhealthyAfter !== undefined) return undefined;
   // A failure is repaired on time, unless it is certain that no node is free.
   const hasOtherPlace =
     view.observed.listedNodes !== 'all' || freeNodes(view, member, pod).length > 0;

@@ -109,7 +109,7 @@ function standingRefusal({ members, observed, podVersion }: ClusterView): string
       now === undefined ||
       (exceededQuota(now) === quota && quotaCounts(now) !== quotaCounts(before));
     if (outcome !== undefined && quota !== undefined && hasOtherCounts) continue;
-    return `${before}; ${name} runs with the former spec. To try again: kubectl delete pod ${name}`;
+    return `${before}; ${name} runs with the former spec. To try again: kubectl delete pod ${name} -n ${pod?.metadata.namespace}`;
   }
   return undefined;
 }

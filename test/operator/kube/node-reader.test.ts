@@ -52,8 +52,10 @@ it.each([
 ])('takes status %i for no answer, not for a lost node', async (status, requests) => {
   const asked: string[] = [];
   const reader = readerOf(() => Promise.reject(new KubeError('no', { status })), asked);
-  for (const _ of [1, 2])
-    expect((await reader.observe(objectsOf([podOn('a')]), signal)).nodes.size).toBe(0);
+  for (const _ of [1, 2]) {
+    const { nodes, unreadNodes } = await reader.observe(objectsOf([podOn('a')]), signal);
+    expect([nodes.size, unreadNodes]).toEqual([0, status === 500 ? ['a'] : []]);
+  }
   expect(asked).toHaveLength(requests);
 });
 
