@@ -29,7 +29,7 @@ export interface RoundSignals {
   readonly stopping: AbortSignal;
   /** Cancels actions in progress. */
   readonly ending: AbortSignal;
-  /** Waits for members. If they are slow, the round leaves its worker to another cluster. */
+  /** Awaits a call to members. If it is slow, the round releases its worker to another cluster. */
   readonly awaitMembers: <T>(asked: Promise<T>) => Promise<T>;
 }
 

@@ -9,8 +9,8 @@ export const BACKOFF_DOUBLINGS_MAX = 18;
 /** Clusters reconciled concurrently. Each mostly waits for the network. */
 export const CONCURRENT_RECONCILES = 4;
 /**
- * Healthy members answer sooner. Workers limit the load on the API server, and must not be used up
- * by clusters that are silent.
+ * Time after which a round that waits for members releases its worker. Healthy members answer
+ * sooner, and unresponsive clusters must not occupy all workers.
  */
 export const SLOW_MEMBERS_MS = 200;
 

@@ -1,11 +1,11 @@
 // Finds out whether a new member could join. Open connections outlast a failure of DNS or a new
-// network policy, so a cluster can be well while every member that starts is shut out.
+// network policy, so a cluster can be healthy although no new member can connect.
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { MemberEndpoint, Observed } from '../model/observed.ts';
 import { STATUS_DEADLINE_MS } from './limits.ts';
 import type { MemberPort } from './ports.ts';
 
-/** Undefined if nothing is known to be in the way, or no replacement is in sight. */
+/** Returns why a new member could not join; undefined if it could, or no voter is unhealthy. */
 export async function observeJoinObstacle(
   port: MemberPort,
   seen: Pick<Observed, 'members' | 'statuses'> & { readonly endpoints: readonly MemberEndpoint[] },
@@ -39,6 +39,7 @@ export async function observeJoinObstacle(
   if (first?.status === 'rejected' && connected.every(({ status }) => status === 'rejected')) {
     return `new connections to healthy members fail (check DNS and network policies): ${messageOf(first.reason)}`;
   }
-  // One member may lack DNS because of its node, and a name that is gone may time out upstream.
+  // Both groups must report failed lookups: the unhealthy member's node may have lost DNS, and the
+  // others' lookups of a deleted Pod may time out upstream.
   return lacking.every(Boolean) ? 'DNS does not answer the members' : undefined;
 }

@@ -102,7 +102,7 @@ export function decodePod(raw: unknown): Pod {
   return withEtcdFirst({ ...pod, status: decodePodStatus(recordAt(raw, 'status')) });
 }
 
-/** Our type has etcd as the first container, and a service mesh may inject one before. */
+/** Moves etcd's container to the front, since a service mesh may have injected one before it. */
 export function withEtcdFirst(pod: Pod): Pod {
   const all = listAt(recordAt(pod.spec), 'containers');
   const etcd = all.find(({ name }) => name === 'etcd');

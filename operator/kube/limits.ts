@@ -79,7 +79,7 @@ export const BACKUPS_LISTED_MS = 5_000;
 
 /** Zones do not change, and a Node whose Pods are ready is alive. */
 export const NODE_AGE_MS = 300_000;
-/** A Node with an unready Pod may have failed or recovered, and a roll must know of cordons. */
+/** Cache time of a Node during a repair or a roll, which must notice failures and cordons. */
 export const SUSPECT_NODE_AGE_MS = 10_000;
 /** A round does without its Nodes rather than wait for them. */
 export const NODE_DEADLINE_MS = 5_000;

@@ -31,14 +31,14 @@ export class NodeReader {
   readonly #api: KubeApi;
   /** In the order in which they were read. */
   readonly #known: Map<string, Known> = new Map();
-  /** Shared by all clusters. */
+  /** The latest list of Nodes, shared by all clusters. */
   #listing: { readonly readAtMs: number; readonly found: Promise<Nodes> } | undefined;
 
   constructor(api: KubeApi) {
     this.#api = api;
   }
 
-  /** Never fails: a Node that cannot be read is left out. */
+  /** Returns the members' Nodes. Never fails: a Node that cannot be read is left out. */
   async observe(
     { cluster, members, pods }: Pick<ObservedObjects, 'cluster' | 'members' | 'pods'>,
     signal: AbortSignal,

@@ -48,6 +48,8 @@ export async function adoptObject(
 }
 
 /**
+ * Rereads the cluster and its EtcdMembers if a deletion may be in progress.
+ *
  * Each cache follows a deletion with --cascade=orphan at its own pace. With a stale EtcdCluster the
  * operator would own its Pods again, and with stale EtcdMembers it would take the deletion for an
  * ordinary one. Either would stop the members, so both are read live when in doubt.

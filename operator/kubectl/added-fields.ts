@@ -1,9 +1,9 @@
-// Finds the fields in use that an earlier release lacks. Its CRDs would drop them without a word.
+// Finds the fields in use that an earlier release lacks. Its CRDs would silently drop them.
 
 import { compareVersions } from '../api/versions.ts';
 import { isJson, type Json, recordAt } from '../kube/decode.ts';
 
-/** test/release/added-fields.test.ts derives this from the CRDs of each release. */
+/** The fields that each release added. test/release/added-fields.test.ts checks the list. */
 export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   '0.2.0': [
     'EtcdBackupSchedule.spec.backup.pod',
@@ -40,7 +40,7 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   '0.5.0': [],
 };
 
-/** Their loss changes neither who has access nor what is stored. Any other field is refused. */
+/** Fields that a rollback may drop, since they affect neither access nor stored data. */
 const HARMLESS: readonly string[] = [
   'spec.backup.pod',
   'spec.backup.resources',
@@ -56,7 +56,7 @@ const HARMLESS: readonly string[] = [
 
 const NO_AGE = 'supports neither encryption nor Azure';
 
-/** By the last name of the field. */
+/** The earlier release's behaviour, keyed by the last segment of the lost field's path. */
 const CONSEQUENCES: Readonly<Record<string, string>> = {
   audit: 'has no audit log',
   azure: NO_AGE,
@@ -70,9 +70,9 @@ const CONSEQUENCES: Readonly<Record<string, string>> = {
 
 export interface LostField {
   readonly isHarmless: boolean;
-  /** Such as `spec.audit of the EtcdCluster main`. */
+  /** The field and its object, such as `spec.audit of the EtcdCluster main`. */
   readonly place: string;
-  /** What the earlier release does instead. */
+  /** The earlier release's behaviour without the field. */
   readonly consequence: string;
 }
 

@@ -104,7 +104,7 @@ async function findLostFields(
   release: string,
 ): Promise<readonly LostField[]> {
   const lostOf = async (kind: string, ...path: readonly string[]) => {
-    // Not every user may list these.
+    // The user may lack permission to list these kinds.
     const all = await workplace.list(workplace.own(`${kind.toLowerCase()}s`)).catch(() => []);
     return all
       .filter((each) => recordAt(each, ...path)['clusterName'] === cluster.metadata.name)

@@ -40,8 +40,8 @@ export const USAGE_TIMEOUT_MS = 1000;
 /** The quick questions before a learner's hash must not use up the long deadline of that hash. */
 export const VERIFY_QUESTION_MS = 5_000;
 
-/** A lookup takes milliseconds, and a member has 1.5 s to connect. */
+/** The wait for the system's resolver before DNS is queried directly. Connecting may take 1.5 s. */
 export const SYSTEM_LOOKUP_PATIENCE_MS = 250;
-/** A lost query is repeated once, and a silent name has failed after about three seconds. */
+/** The timeout of a DNS query. With one retry, a lookup fails after about three seconds. */
 export const DNS_QUERY_TIMEOUT_MS = 1000;
 export const DNS_QUERY_TRIES = 2;

@@ -1,6 +1,6 @@
 // Keeps names that time out from delaying the lookups of others. The system's resolver blocks one
 // of Node's few threads for as long as DNS is silent, and cannot be canceled. It therefore gets one
-// name at a time, and a name that has waited is asked of DNS directly, without a thread.
+// name at a time, and a delayed lookup queries DNS directly, which needs no thread.
 //
 // Dialing the addresses of Pods would not replace this: the source of a takeover has only names,
 // and the test of whether a new member could join has to use DNS.
@@ -17,7 +17,7 @@ const NO_SUCH_NAME: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
 
 let isInstalled = false;
 
-/** Applies to the whole process, because grpc-js takes no lookup function. */
+/** Replaces dns.lookup for the whole process, because grpc-js takes no lookup function. */
 export function isolateLookups(): void {
   if (isInstalled) return;
   isInstalled = true;
@@ -78,7 +78,7 @@ function isolated(
   };
 }
 
-/** Follows the hosts file and the search list of resolv.conf(5), which Node's resolver does not. */
+/** Resolves a name with the hosts file and the search list, which Node's Resolver ignores. */
 async function askDns(host: string, { family }: LookupOptions): Promise<readonly LookupAddress[]> {
   const families = [4, 6].filter((each) => !family || `${family}`.endsWith(`${each}`));
   const listed = linesOf('/etc/hosts').flatMap(([address = '', ...names]) =>

@@ -114,7 +114,7 @@ export interface SilentReport {
   /** It may still be replaying its log. */
   readonly appliedIndex?: number;
   readonly diskFault?: 'stalled' | 'damaged';
-  /** DNS does not answer its lookups of peers. */
+  /** True if DNS does not answer the member's lookups of its peers. */
   readonly hasFailingLookups?: boolean;
 }
 

@@ -39,7 +39,7 @@ function withQuotaOfPods(
   return { ...status, defaultQuota: bytes === 0 ? ETCD_DEFAULT_QUOTA : quantityOf(bytes) };
 }
 
-/** The sizes that storage.autoGrow had reached are lost with the status. Adopted Pods show them. */
+/** Recovers the sizes of storage.autoGrow from adopted Pods and volumes after a lost status. */
 function withGrownSizes(
   status: EtcdClusterStatus | undefined,
   seen: Observed,

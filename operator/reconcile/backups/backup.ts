@@ -110,7 +110,7 @@ function begin(situation: Situation, backup: EtcdBackup): BackupStep | undefined
     );
   }
   const available = findCondition(cluster.status?.conditions, 'Available');
-  // A cluster that the operator cannot observe may well serve, and needs its backups.
+  // A cluster that the operator cannot observe may still be serving, and needs its backups.
   const mayServe = available?.status === 'True' || available?.reason === 'ReadFailed';
   if (!mayServe || (cluster.status?.endpoints ?? []).length === 0) {
     const message = available?.message ?? 'the EtcdCluster has not started';

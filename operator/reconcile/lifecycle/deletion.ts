@@ -29,6 +29,8 @@ export function deleteCluster(view: ClusterView): Step | undefined {
 }
 
 /**
+ * True if the cluster was deleted with --cascade=orphan.
+ *
  * The garbage collector removes its finalizer as soon as it has removed the owner references, often
  * before the operator has looked. EtcdMembers without an owner are then the only evidence.
  */
@@ -39,12 +41,12 @@ export function isOrphaning({ cluster, observed, context }: ClusterView): boolea
     .filter((claim) => isOfCluster(claim, context))
     .map(({ metadata }) => memberOfClaim(metadata));
   const all = [...members, ...strayMembers.filter(({ metadata }) => names.includes(metadata.name))];
-  // One may have lost its owner by an edit, or have been created after the collector's work.
+  // Half of them decide: a single member may have been edited, or created after the deletion.
   const orphans = all.filter(({ metadata }) => !hasOwner(metadata));
   return orphans.length > 0 && 2 * orphans.length >= all.length;
 }
 
-/** Without an EtcdCluster these finalizers would stay, and block the namespace's deletion. */
+/** Removes the EtcdMembers' finalizers, which would otherwise block the namespace's deletion. */
 function leaveMembers({ observed: { members, strayMembers = [] } }: ClusterView): Step | undefined {
   const actions = [...members, ...strayMembers]
     .filter(({ metadata }) => metadata.finalizers?.includes(MEMBER_FINALIZER) === true)

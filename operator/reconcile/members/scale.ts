@@ -90,7 +90,7 @@ function canUseFormerSpec(view: ClusterView, place: MemberPlace): boolean {
   const { refusal } = podOutcome(view.observed.outcomes, view.podVersion) ?? {};
   const former = refusal && formerContext(view);
   if (refusal === undefined || former === undefined) return false;
-  // A running Pod also shows what LimitRanges and webhooks add.
+  // A running Pod includes the resources that LimitRanges and webhooks add.
   const pod =
     view.members.find((member) => hasOldConfig(view, member))?.pod ??
     buildPod(former, { place, role: 'none', initialCluster: {} });

@@ -198,8 +198,8 @@ function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean 
 }
 
 /**
- * Why the member's Pod keeps being refused, if it is the turn of the former spec. That is tried
- * once after each refusal, so that the new spec is first when a quota has room again.
+ * Returns the repeated refusal of the member's Pod if the former spec should be tried next. The two
+ * specs alternate, so that the new one is tried first when a quota has room again.
  */
 function lastingRefusal(view: ClusterView, { name }: MemberView): string | undefined {
   const { outcomes } = view.observed;

@@ -89,7 +89,7 @@ function whyKept(view: ClusterView, member: MemberView): string | undefined {
   return whyNeeded(view, member, counts.voters);
 }
 
-/** This wait may be long, and more members may end it, so scaling goes on. */
+/** Reports that no outdated member can be stopped. Scaling continues, and may end the wait. */
 function awaitKept(view: ClusterView, old: readonly MemberView[]): Step {
   const message = `${ROLL_WAITS}: ${old.map((member) => whyKept(view, member)).join('; ')}`;
   return scale(view) ?? { actions: [], reason: 'WaitingForHealth', message, isMoving: false };

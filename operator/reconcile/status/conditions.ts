@@ -212,7 +212,7 @@ function degradedCondition(view: ClusterView, applied: ConditionDraft): Conditio
   );
 }
 
-/** Too few voters are a problem after a loss or a refusal, but not while a cluster grows. */
+/** Reports missing voters: as Degraded after a loss or a refusal, but not during a scale-out. */
 function missingMembers(view: ClusterView, applied: ConditionDraft): ConditionDraft | undefined {
   const { cluster, members, spec } = view;
   const voters = members.filter((member) => !isLeaving(member) && !isJoining(member)).length;

@@ -21,7 +21,7 @@ export function completeResize(view: ClusterView): Step | undefined {
   );
 }
 
-/** Runs early, since rolls and repairs wait for a member that only a new Pod gives room. */
+/** Recreates a Pod so that its full volume grows. Runs before the rolls that wait for space. */
 export function resizeFullVolume(view: ClusterView): Step | undefined {
   const reason = 'ResizingVolumes';
   const full = view.members.filter(

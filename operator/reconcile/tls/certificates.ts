@@ -289,8 +289,8 @@ function problemWith({ nowMs, context, observed }: ClusterView, name: string): T
 }
 
 /**
- * Go etcd refuses every client if its list is PEM. Only a swap to it waits, since another image
- * that already runs may be ours under another name.
+ * Detects a revocation list in PEM, with which Go etcd refuses every client. Only a change of image
+ * waits, since an image that already runs may be etcd-ts under another name.
  */
 function problemWithList({ cluster, observed, context }: ClusterView): Trouble | undefined {
   const list = listsForGoEtcd(cluster).find(({ name, key }) => {

@@ -5,7 +5,7 @@ import { compareFitness } from '../../../lib/base/member-report.ts';
 import { quorumOf } from './quorum.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
-/** A slow member delays writes, but refuses none. */
+/** True if a quorum may depend on this member. A slow one delays writes, but refuses none. */
 export function isReliable({ fitness }: MemberView): boolean {
   return compareFitness(fitness, 'slow') <= 0;
 }

@@ -198,5 +198,5 @@ export const CORDONED_NODE_WAIT_FACTOR = 6;
 /** The same for a node that went down without a cordon, while no other is free: a slow reboot. */
 export const LAST_NODE_WAIT_FACTOR = 3;
 
-/** A condition outlasts a late response or two, but no more than the status may be old. */
+/** Time until a condition that cannot be refreshed turns Unknown. It covers two late responses. */
 export const CONDITION_AGE_MS_MAX = 30_000;

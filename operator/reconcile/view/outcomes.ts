@@ -27,7 +27,7 @@ import { exceededQuota } from './pod-quota.ts';
 
 /** One dry run covers all members, since their Pods differ only in names. */
 const POD_TEMPLATE = 'Pod template';
-/** It has an outcome of its own, so that the refused Pod keeps its backoff. */
+/** Names the outcome of a Pod of the former spec, so that the refused Pod keeps its own backoff. */
 const FALLBACK_POD = 'Former Pod';
 
 /** Writes that set desired state. If one is needed again, it was reverted. */
@@ -71,7 +71,7 @@ export function withOutcome(
   return next.set(key, refusal === undefined ? outcome : { ...outcome, refusal });
 }
 
-/** The counts in a quota's refusal are outdated by each Pod that comes or goes. */
+/** Forgets a quota's refusal of the dry run, since creating or deleting a Pod changes the usage. */
 function expireQuotaRefusal(outcomes: Map<string, Outcome>): void {
   const key = keyOf('checkPod', POD_TEMPLATE);
   if (exceededQuota(outcomes.get(key)?.refusal?.message ?? '') !== undefined) outcomes.delete(key);

@@ -149,7 +149,7 @@ export function hasFullVolume({ pod, isPodReady, answer, object }: MemberView): 
   return waitingReason !== undefined || failingMs - (parseTime(endedAt) ?? 0) < RESTART_MS_MAX;
 }
 
-/** The member reports that itself. It may have raised NOSPACE or stepped back. */
+/** True if the member reports a nearly full disk. It may have raised NOSPACE or stepped back. */
 export function hasShortDisk({ answer }: MemberView): boolean {
   return answer?.isDiskNearlyFull === true;
 }

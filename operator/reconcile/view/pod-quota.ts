@@ -48,7 +48,7 @@ function amountsOf(text: string): ReadonlyMap<string, number> {
   );
 }
 
-/** Whole numbers, so that three times 100m is exactly 300m. */
+/** Parses a quantity into whole thousandths, so that three times 100m is exactly 300m. */
 function thousandthsOf(amount: unknown): number {
   return Math.round(parseAmount(String(amount ?? 0)) * 1000);
 }

@@ -10,7 +10,7 @@ export function isTimerPaused(view: ClusterView, member: MemberView): boolean {
   return isExcused(view, member) || nodeWaitOf(view, member) !== undefined;
 }
 
-/** Infinite while the timer does not run, and no wait for a node is about to end. */
+/** The time at which the member will be replaced; infinite while its wait has no known end. */
 export function replacementDueMs(view: ClusterView, member: MemberView): number {
   const sinceMs = resumedSinceMs(view, member);
   if (sinceMs === undefined || isExcused(view, member)) return Number.POSITIVE_INFINITY;
@@ -25,7 +25,7 @@ export function resumedSinceMs({ nowMs }: ClusterView, { object }: MemberView): 
   return sinceMs + Math.max(0, nowMs - pausedMs);
 }
 
-/** An obstacle to new members may also be the cause of this member's failure. */
+/** True if the voter awaits its Pod, or may be down for the reason that keeps new members out. */
 function isExcused(view: ClusterView, member: MemberView): boolean {
   if (member.phase !== 'Voter') return false;
   return view.observed.joinObstacle !== undefined || awaitsItsPod(view, member);
@@ -37,6 +37,6 @@ function awaitsItsPod({ observed, podVersion, nowMs }: ClusterView, member: Memb
   if (isVolumeLost || isNodeLost || isVolumeGoing(member)) return false;
   // deletionTimestamp is the end of the grace period. A Pod that outlasts it is stuck.
   if (pod !== undefined) return nowMs <= (parseTime(pod.metadata.deletionTimestamp) ?? 0);
-  // A new member would have another name.
+  // If a foreign Pod has taken the name, a replacement helps: it gets another name.
   return podOutcome(observed.outcomes, podVersion, name)?.refusal?.isForeign !== true;
 }

@@ -33,7 +33,7 @@ export interface MemberView {
   readonly isForeign: boolean;
   /** Responds, belongs to this cluster, has a leader, is not corrupt, and has a working disk. */
   readonly isHealthy: boolean;
-  /** As the member publishes it. One that is not healthy is unavailable. */
+  /** The fitness that the member publishes; `unavailable` if it is not healthy. */
   readonly fitness: Fitness;
   readonly isPodReady: boolean;
   readonly isLeader: boolean;
