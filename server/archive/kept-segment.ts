@@ -1,5 +1,5 @@
-// A segment that waits to be archived. When memory runs short, it gives up its bytes, and is
-// encoded again from the Raft log on the disk. That lacks only commit times and digests.
+// A segment that waits to be archived. When memory runs short, its bytes are evicted and later
+// encoded again from the Raft log on disk, which lacks only the commit times and digests.
 
 import { assert, at } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
@@ -15,7 +15,7 @@ import { type LeaseSettings, type Segment, SegmentWriter } from './segment.ts';
 export type Crcs = readonly [ofData: number, ofRequest: number];
 
 export interface KeptSegment extends Omit<Segment, 'bytes'> {
-  /** Undefined once they have been given up. */
+  /** The encoded segment, or undefined after its eviction. */
   bytes: Uint8Array | undefined;
   readonly digests: readonly Digest[];
   /** `last` for an encrypted archive. */
@@ -34,7 +34,10 @@ export function keptBytesOf({ bytes, times }: KeptSegment): number {
   return bytes?.length ?? OUTLINE_BYTES + times.byteLength;
 }
 
-/** Undefined if the log has lost some of its entries. Throws if it cannot be read just now. */
+/**
+ * Encodes an evicted segment from the Raft log. Returns undefined if the log has lost some of its
+ * entries, and throws if the log is temporarily unreadable.
+ */
 export async function encodeAgain(
   { after, last, times, digests }: KeptSegment,
   leases: LeaseSettings,
@@ -57,7 +60,7 @@ export async function encodeAgain(
   return writer.finish(newest).bytes;
 }
 
-/** Ends at damage, which is the scrubber's to report. */
+/** Yields batches up to the first damaged record. The scrubber reports the damage. */
 export async function* undamaged<T>(batches: AsyncIterable<T>): AsyncGenerator<T> {
   try {
     yield* batches;

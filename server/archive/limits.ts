@@ -8,11 +8,11 @@ export const SEGMENT_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
  * Buffer for committed entries awaiting archival: 40 s at 5,000 puts of 300 bytes a second, or ten
- * minutes of a busy Kubernetes. What overflows is read from the Raft log again.
+ * minutes of a busy Kubernetes. Evicted entries are read from the Raft log again.
  */
 export const RECENT_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/** The memory of a segment that has given up its bytes, beside its commit times. */
+/** The memory that an evicted segment still takes, not counting its commit times. */
 export const OUTLINE_BYTES = 600;
 
 /** Entries that are read before the archive's last one, to find the command that identifies it. */

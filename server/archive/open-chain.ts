@@ -130,7 +130,7 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
   };
 }
 
-/** A new chain replaces the only head that says how long the old one was complete. */
+/** The ends of earlier chains. A new head must repeat them, since it replaces the only record. */
 function endsAfter(head: Head | undefined): readonly ChainEnd[] {
   if (head === undefined) return [];
   const { ends = [], chain, last, completeMs } = head;

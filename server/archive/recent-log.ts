@@ -45,13 +45,13 @@ export class RecentLog {
   readonly #leases: LeaseSettings;
   readonly #limits: RecentLogLimits;
   readonly #stored: StoredLog | undefined;
-  /** The last entry that was not added at the start, until earlier ones are looked for. */
+  /** The index just before the entries buffered at startup. `reachBack` clears it. */
   #startIndex: number | undefined;
   #neededIndex = 0;
   /** Finished, ascending without gaps. The last one stays until there is another. */
   #segments: KeptSegment[] = [];
   #segmentBytes = 0;
-  /** The part of that which is of segments without bytes. */
+  /** The part of the buffer's size that evicted segments take. */
   #outlineBytes = 0;
   #open: SegmentWriter | undefined = undefined;
   #last: Entry | undefined = undefined;
@@ -89,7 +89,7 @@ export class RecentLog {
     return this.#limits.segmentBytesMax;
   }
 
-  /** The Raft log should keep its entries from here on. */
+  /** The first index that the Raft log should keep for the archive. */
   get neededIndex(): number {
     return this.#neededIndex;
   }
@@ -148,7 +148,7 @@ export class RecentLog {
   }
 
   /**
-   * Looks in the Raft log for the entries from `index` to those that this process began with. Their
+   * Loads the entries from `index` up to the first one buffered at startup from the Raft log. Their
    * commit times are lost, so they get `timeMs`.
    */
   async reachBack(index: number, timeMs: number): Promise<void> {
@@ -171,7 +171,10 @@ export class RecentLog {
     this.#trim();
   }
 
-  /** Undefined if the Raft log has lost them. The segment and all before it are then dropped. */
+  /**
+   * Returns a segment's bytes. If the Raft log has lost them, drops the segment and all earlier
+   * ones, and returns undefined.
+   */
   async bytesOf(segment: KeptSegment): Promise<Uint8Array | undefined> {
     const stored = this.#stored;
     const bytes = segment.bytes ?? (stored && (await encodeAgain(segment, this.#leases, stored)));

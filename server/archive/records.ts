@@ -45,7 +45,7 @@ export interface TimeRange {
   readonly untilMs: number;
 }
 
-/** What the last head of a chain has said. */
+/** The end of a chain, as its last head recorded it. */
 export interface ChainEnd {
   readonly chain: string;
   readonly index: number;
@@ -79,7 +79,7 @@ export interface Head {
   readonly damaged?: readonly string[];
   /** Periods with writes whose commit times were lost in a restart. */
   readonly undated?: readonly TimeRange[];
-  /** Of earlier chains. Releases before 0.4.0 ignore this. */
+  /** The ends of earlier chains. Releases before 0.4.0 ignore this. */
   readonly ends?: readonly ChainEnd[];
 }
 

@@ -45,7 +45,7 @@ export interface Segment {
   readonly last: EntryMark;
   /** When the last entry was committed. */
   readonly lastMs: number;
-  /** In turn: the index of an entry, and the commit time of the entries from there on. */
+  /** Pairs of an entry's index and the commit time of the entries from that index on. */
   readonly times: Float64Array;
   readonly bytes: Uint8Array;
 }

@@ -241,7 +241,7 @@ export class RunningServer {
     await this.#repeat('memory', () => startMemoryDuties(member, memory));
     await this.#repeat('v2 expiry', () => startV2Expiry(member));
     await new Promise<void>((published, reject) => {
-      // A member that has stepped back gets no quorum, and must still tell its status.
+      // A member that has stepped back cannot reach a quorum, but must still serve its status.
       disk.onOutage(() => disk.space === 'out' && published());
       const start = (): void => duties.start(published);
       const close = (): void => duties.stop();

@@ -140,7 +140,7 @@ export class Leadership {
     return this.#deps.raft.confState().voters.includes(id);
   }
 
-  /** The backoff. `id` is the member on whose account leadership moves. */
+  /** Records an attempt, or returns false during the backoff for this reason and member. */
   #takeAttempt(reason: TransferReason, id: bigint): boolean {
     const [firstMs, longestMs] = TRANSFER_BACKOFF_MS[reason];
     const nowMs = this.#deps.clock.monotonicMs();

@@ -83,7 +83,7 @@ export class SnapshotKeeper {
       readonly catchupEntries: number;
       /** Index of the snapshot this member started from. */
       readonly lastIndex: number;
-      /** They may change. */
+      /** The Raft log's shares of memory, which may change while the member runs. */
       readonly memory?: LogShares;
     },
     onError: (error: unknown) => void,

@@ -45,7 +45,7 @@ export class StallGuard {
     return this.#detector.isSlow;
   }
 
-  /** A handover may soon be due. */
+  /** True if the log lags so much that a handover may soon be due. */
   get isLagging(): boolean {
     return this.isSlow || this.#detector.waitMs >= STALL_MS_MIN / 2;
   }
@@ -55,7 +55,7 @@ export class StallGuard {
     return this.state === 'healthy' ? 0 : this.#detector.waitMs;
   }
 
-  /** For a member that stops taking part, whose waiting requests would only time out. */
+  /** Fails the waiting requests of a member that leaves Raft, since they would only time out. */
   failRequests(): void {
     this.#deps.failRequests(new EtcdError('timeout'));
   }

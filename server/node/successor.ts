@@ -10,13 +10,16 @@ export interface Candidate {
   readonly id: bigint;
   readonly fitness: Fitness;
   readonly priority: number;
-  /** It keeps up with the log. Writes pause until a successor has caught up. */
+  /** True if it keeps up with the log. Writes pause until a successor has caught up. */
   readonly isCurrent: boolean;
   /** The committed entries that it lacks at this moment. */
   readonly lagCount: number;
 }
 
-/** A leader that could go on yields only to a fitter member, so leadership cannot circle. */
+/**
+ * The worst fitness that a successor may have. A leader that could go on yields only to a fitter
+ * member, so leadership cannot move in a circle.
+ */
 const LEAST_FITNESS: Readonly<Record<TransferReason, Fitness>> = {
   leaving: 'unavailable',
   stalled: 'unavailable',
@@ -26,7 +29,7 @@ const LEAST_FITNESS: Readonly<Record<TransferReason, Fitness>> = {
   priority: 'fit',
 };
 
-/** Among equal candidates, the first wins. */
+/** Returns the best candidate, if any is good enough. Among equals, the first wins. */
 export function chooseSuccessor(
   reason: TransferReason,
   all: readonly Candidate[],

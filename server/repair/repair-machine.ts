@@ -79,7 +79,7 @@ export type SurveyResult =
   | { readonly hasPeers: boolean; readonly cluster: ClusterSurvey; readonly freeBytes: number }
   | { readonly problem: string };
 
-/** What reading all records has shown. A read error may pass, unlike a wrong checksum. */
+/** The result of reading all records. A read error may be temporary, unlike a wrong checksum. */
 export type Review =
   | { readonly kind: 'intact' }
   | { readonly kind: 'unknown' }

@@ -73,7 +73,7 @@ export async function scratchBytes(directory: string, guarded?: RocksBackend): P
   return space.freeBytes - roomOf(space, LOG_RESERVE_BYTES).reserveBytes - storeBytes;
 }
 
-/** Smaller on a small disk, since the log is freed by whole segments. */
+/** The size of a WAL segment. It is smaller on a small disk, since only whole ones are freed. */
 export function segmentBytesOn(directory: string): number {
   const fittingBytes = Math.floor(diskBytesOf(resolve(directory)) / SEGMENTS_PER_SMALL_DISK);
   return Math.min(SEGMENT_SIZE_BYTES, Math.max(SEGMENT_BYTES_MIN, fittingBytes || Infinity));

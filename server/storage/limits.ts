@@ -55,21 +55,21 @@ export const LOG_RESERVE_BYTES: number = 2 * SEGMENT_SIZE_BYTES;
 /** Free disk space for the store: a table, RocksDB's log for it, and the log of the next. */
 export const RESERVED_FLUSHES = 3;
 
-/** And for the output of a compaction, whose first step merges two levels. */
+/** Free disk space for a compaction's output, in steps. The first step merges two levels. */
 export const RESERVED_STEPS = 2;
 
-/** On a disk below 4 GB, the five segments that are kept then take a thirteenth of it. */
+/** The number of WAL segments that fit a disk below 4 GB. The five kept ones take a thirteenth. */
 export const SEGMENTS_PER_SMALL_DISK = 64;
 
-/** Each new segment costs three syncs, and a request may have 1.5 MiB. */
+/** The smallest WAL segment. Each new one costs three syncs, and a request may have 1.5 MiB. */
 export const SEGMENT_BYTES_MIN: number = 4_000_000;
 
 /** The most of a disk that is kept free, so that a small one stays usable. */
 export const RESERVE_DISK_PART: number = 1 / 4;
 
 /**
- * A defragmentation, a received store and a repair end by freeing space, so they may use the
- * reserve. They leave half of the log's part, or an eighth of the reserve of a small disk.
+ * The free space that a defragmentation, a received store and a repair leave: half of the log's
+ * reserve, or an eighth of a small disk's. They may use the rest, since they end by freeing space.
  */
 export const COPY_FREE_BYTES_MIN: number = LOG_RESERVE_BYTES / 2;
 export const COPY_FREE_DISK_FRACTION: number = RESERVE_DISK_PART / 8;

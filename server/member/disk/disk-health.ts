@@ -104,7 +104,7 @@ export class DiskHealth implements DiskPort {
     return this.problem === undefined && this.#repair.state !== 'suspect';
   }
 
-  /** The store is or may be damaged. The machine of a member in memory stays closed. */
+  /** True if the store may be damaged. An in-memory member's repair state is always `closed`. */
   get isSuspect(): boolean {
     return this.#repair.state !== 'healthy' && this.#repair.state !== 'closed';
   }

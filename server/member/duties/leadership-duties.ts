@@ -39,7 +39,7 @@ export class HandOver {
     this.#commits = [...this.#commits, raft.committed].slice(-CURRENT_HEARTBEATS);
     const isDamaged = disk.damage !== '' || disk.isDiverged;
     const reason = isDamaged ? 'damaged' : disk.space === 'short' ? 'short' : ofLog;
-    // A hung disk does not wait for the survey, which therefore starts while the log only lags.
+    // A leader with a hung disk cannot wait for the survey, so it starts as soon as the log lags.
     if (ofLog === 'stalled') this.start(ofLog);
     else if ((reason || node.stalls.isLagging) && this.#isSurveyed() && reason) this.start(reason);
   }
@@ -51,7 +51,10 @@ export class HandOver {
     return node.leadership.transfer(reason, this.#candidates());
   }
 
-  /** Spares writers an election timeout. Resolves after HAND_OVER_MS if the transfer fails. */
+  /**
+   * Transfers leadership before a stop, so that writes do not pause for an election timeout.
+   * Resolves after HAND_OVER_MS if the transfer fails.
+   */
   async beforeStop(logger: Logger): Promise<void> {
     const { node, host } = this.#member;
     const until = async (isDone: () => boolean, limitMs: number): Promise<void> => {
@@ -71,7 +74,7 @@ export class HandOver {
     return this.#candidates().every(({ id }) => this.#peers.survey(id) !== 'unknown');
   }
 
-  /** The longest log comes first, and then, as in etcd, the oldest connection. */
+  /** The connected voters, by the longest log and then, as in etcd, by the oldest connection. */
   #candidates(): Candidate[] {
     const { raft } = this.#member;
     const { survey, activeSinceMs } = this.#peers;

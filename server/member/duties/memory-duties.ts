@@ -1,5 +1,5 @@
-// Shrinks the shares of the memory budget that can give way as the indexes grow, and warns when
-// the member no longer fits its limit.
+// Shrinks the Raft log's shares of the memory budget as the indexes grow, and warns when the member
+// no longer fits its limit.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import {
@@ -18,7 +18,7 @@ export function startMemoryDuties(
   logger: Logger,
 ): Cancel {
   const { config, host, storage, store, logShares } = member;
-  // A member in memory holds its values too, which no budget covers.
+  // An in-memory member also holds its values, which no budget covers.
   const { files } = storage;
   if (files === undefined) return () => undefined;
   const budget = findMemoryBudget(config);

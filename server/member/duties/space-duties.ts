@@ -51,7 +51,7 @@ export function startSpaceDuties(member: Member, hooks: SpaceHooks): Cancel {
 class SpaceDuties {
   readonly #member: Member;
   readonly #hooks: SpaceHooks;
-  /** When the leader last said that it hears from a member. */
+  /** For each member, the last time at which the leader listed it as an active follower. */
   readonly #followsMs: Map<unknown, number> = new Map();
   #cancel: Cancel = nothing;
   #isStopped = false;
@@ -59,7 +59,7 @@ class SpaceDuties {
   #looked = { index: -1, atMs: Number.NEGATIVE_INFINITY };
   #isReclaiming = false;
   #isProposing = false;
-  /** When a step that is slow or disturbing may be taken again. */
+  /** The earliest time for the next reclaim, and for the next deletion of set-aside files. */
   readonly #nextMs = { reclaim: 0, aside: 0 };
 
   constructor(member: Member, hooks: SpaceHooks) {
@@ -161,7 +161,7 @@ class SpaceDuties {
     const stateOf = (id: bigint): PeerSpace['state'] => {
       const answer = survey(id);
       const silentMs = this.#nowMs - (this.#followsMs.get(formatId(id)) ?? -Infinity);
-      // Only the link to that member is down. If it is short too, it will say so itself.
+      // The leader still hears from that member, so only our link to it is down.
       if (answer === 'absent' && silentMs < config.electionTimeoutMs) return 'room';
       if (typeof answer === 'string') return answer;
       return answer.isHealthy === false && answer.space === 'room' ? 'absent' : answer.space;
@@ -175,10 +175,10 @@ class SpaceDuties {
     const { storage, snapshots, exports, disk } = this.#member;
     const { logger } = this.#hooks;
     if (spare === 'log' || spare === 'archive') {
-      // The archive loses one segment at a time, since it may be about to take the others.
+      // Delete one unarchived segment at a time, since the archive may soon take the others.
       storage.wal.purgeOld(spare === 'log' ? Infinity : sizeBytes - 1);
       if (!storage.wal.needsOld) return;
-      // The rest is released by a Raft snapshot, which needs an entry. This one changes nothing.
+      // Only a Raft snapshot releases the other segments. It needs a new entry, so propose a no-op.
       snapshots.saveSoon();
       if (!isWritten && disk.space !== 'out') this.#propose(AlarmAction.get, 0n);
     } else if (spare === 'held') {
@@ -237,7 +237,10 @@ class SpaceDuties {
     }
   }
 
-  /** One at a time, and none without a leader, since it would be out of date when it is applied. */
+  /**
+   * Proposes an alarm request, unless one is pending or there is no leader. A request that waited
+   * would be out of date when it is applied.
+   */
   #propose(action: number, memberId: bigint): boolean {
     const { node } = this.#member;
     if (this.#isProposing || node.leader === 0n) return false;

@@ -57,7 +57,10 @@ export class Lifecycle {
     return await this.#keep(component, await component.start());
   }
 
-  /** For what exists already. If the member stops by now, so does this, and it never resolves. */
+  /**
+   * Registers a component that is already running. If the member is stopping, the component is
+   * stopped too, and the promise never resolves.
+   */
   onStop(component: Omit<Component<void>, 'start'>): Promise<void> {
     return this.#keep(component, undefined);
   }

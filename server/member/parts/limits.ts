@@ -154,28 +154,28 @@ export const ROOT_CONNECTIONS_PART: number = 1 / 64;
 /** Time on such a connection for a handshake, a login and root's first call. */
 export const ROOT_LOGIN_MS = 5000;
 
-/** How often a member that is written to looks at its disk. It fills 50 MB at most meanwhile. */
+/** Interval between free-space checks under writes, which fill at most 50 MB meanwhile. */
 export const SPACE_LOOK_MS = 200;
 
-/** The same where the free space is below this many reserves, which may be only 64 MB each. */
+/** A shorter interval, and the level below which it applies. A reserve may be only 64 MB. */
 export const HURRIED_SPACE_LOOK_MS = 25;
 export const HURRIED_SPACE_LEVEL = 2.5;
 
-/** Without writes, only other programs fill the disk. */
+/** Interval between free-space checks without writes, when only other programs fill the disk. */
 export const IDLE_SPACE_LOOK_MS = 1000;
 
-/** A failed removal of deleted records disturbs others if it is repeated at once. */
+/** The wait before a failed attempt to free space is repeated, since each one loads the disk. */
 export const SPACE_RETRY_MS = 5000;
 
 /** How often an unwell member asks a peer for its status, and how long an answer stays valid. */
 export const SURVEY_POLL_MS = 200;
 export const SURVEY_KEPT_MS = 500;
 
-/** A follower at most this far behind can catch up before a transfer times out. */
+/** The heartbeats by which a successor may lag and still catch up before a transfer times out. */
 export const CURRENT_HEARTBEATS = 5;
 
 /** A stopping leader waits this long for its peers' status: a TLS handshake between regions. */
 export const HAND_OVER_SURVEY_MS = 300;
 
-/** The indexes grow by a few megabytes in this time at most, except by a snapshot. */
+/** Interval between memory checks. Writes grow the indexes by a few megabytes at most meanwhile. */
 export const MEMORY_LOOK_MS = 2000;

@@ -48,7 +48,7 @@ export interface MemberParts {
   readonly watchPump: WatchPump;
   readonly indexKeeper: IndexKeeper;
   readonly snapshots: SnapshotKeeper;
-  /** duties/memory-duties.ts changes them in place. */
+  /** The Raft log's shares of memory. duties/memory-duties.ts changes them in place. */
   readonly logShares: LogShares;
   readonly exports: DatabaseExports;
   readonly changes: ClusterChanges;

@@ -1,4 +1,4 @@
-// The wait of a member that was removed, before it stops.
+// Delays the stop of a removed member until the others know of its removal.
 
 import { wait } from '../../../lib/process/scheduler.ts';
 import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_LOOK_MS } from '../parts/limits.ts';

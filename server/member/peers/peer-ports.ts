@@ -164,7 +164,7 @@ function releaseOnceFollowed(parts: MemberParts, id: bigint): void {
     lastMatch = match;
     let isWanted = raft.role === 'leader' && state !== undefined && nowMs < endMs;
     if (state === 'replicate' && match >= round.index) {
-      // What was spilled to the disk goes with the release.
+      // The release deletes the spilled entries, so wait until the member has them.
       isWanted &&= nowMs - round.startMs > roundMsMax || match + 1 < raft.firstIndex;
       round = { index: raft.committed, startMs: nowMs };
     }

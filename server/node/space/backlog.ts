@@ -1,4 +1,5 @@
-// Tells a member that has stepped back how much a peer would send it, in a few numbers.
+// Summarizes the size of the Raft log, so that a member that has stepped back can estimate how many
+// bytes it has to catch up.
 
 import type { Entry } from '../../raft/types.ts';
 import { BACKLOG_BYTES_MIN } from './limits.ts';
@@ -27,7 +28,10 @@ export function backlogOf(log: Log): Backlog {
   return [...rows, [log.firstIndex, sizeBytes]];
 }
 
-/** At most twice too much. Undefined if the member would get a snapshot. */
+/**
+ * The size of the entries after `lastIndex`, overestimated by a factor of two at most. Undefined if
+ * the member would get a snapshot.
+ */
 export function bytesAfter(backlog: Backlog, lastIndex: number): number | undefined {
   return backlog.find(([index]) => index <= lastIndex + 1)?.[1];
 }

@@ -28,8 +28,8 @@ export interface DiskRoom {
 export type Disks = Readonly<Record<'store' | 'log', DiskRoom>>;
 
 /**
- * Old segments of the Raft log; log and files that are held for a peer or a backup; files that were
- * set aside; segments that the archive has not taken yet.
+ * The kinds of optional files. `log`: old segments of the Raft log. `held`: log and tables that are
+ * held for a peer or a backup. `aside`: damaged files. `archive`: unarchived segments.
  */
 export type Spare = 'log' | 'held' | 'aside' | 'archive';
 
@@ -38,7 +38,7 @@ export type SpaceState = 'room' | 'short' | 'out';
 export interface PeerSpace {
   readonly id: bigint;
   readonly isLearner: boolean;
-  /** `absent`: down or ill. `unknown`: it has been asked only just now. */
+  /** `absent`: the peer is down or unhealthy. `unknown`: its first answer is pending. */
   readonly state: SpaceState | 'absent' | 'unknown';
 }
 
@@ -47,7 +47,7 @@ export interface SpaceFacts {
   readonly isGuarded: boolean;
   readonly disks: Disks;
   readonly spareBytes: Readonly<Record<Spare, number>>;
-  /** Deleted records, and the free space that their removal needs. */
+  /** The size of the deleted records, and the free space that their removal needs. */
   readonly garbageBytes: number;
   reclaimNeedsBytes(): number;
   /** `waiting`: a compaction is still deleting. `blocked`: by damage, or by a recent failure. */
@@ -55,7 +55,7 @@ export interface SpaceFacts {
   /** A backup or a join reads the tables, which would stay beside their replacements. */
   readonly isSending: boolean;
   readonly inUseBytes: number;
-  /** About what this member's store takes on the disk. */
+  /** The approximate size of this member's store on disk. */
   readonly storeBytes: number;
   /** Negative: none. */
   readonly quotaBytes: number;
@@ -96,14 +96,14 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
   return { drop, reclaims, paces: isMakingRoom && diskLevel(disks.store) < 1, state, alarm };
 }
 
-/** The first row that applies decides. `comingBytes` are about to be freed. */
+/** The transitions; the first that applies decides. `comingBytes` are about to be freed. */
 function nextState(facts: SpaceFacts, comingBytes: number): SpaceState {
   const { disks, source, role } = facts;
   const level = levelOf(disks);
-  // Entries go to the log and to the store. Go etcd does not say how many there are.
+  // Entries are written twice, to the log and to the store. Go etcd reports no backlog.
   const levelAfter = levelOf(disks, -2 * (source?.catchUpBytes ?? 0));
   const canCatchUp = source !== undefined && levelAfter >= DISK_LAST_LEVEL;
-  // A member that has stepped back misses the deletions too, so it asks what they have left.
+  // A member that has stepped back misses deletions too, so a peer's store shows its future size.
   const shrinkBytes = facts.storeBytes - (source?.storeBytes ?? Infinity);
   const wouldFit = diskLevel(disks.store, shrinkBytes) >= DISK_CLEARED_LEVEL;
   // After a restart, a follower's backlog could fill the disk before the others have answered.
@@ -115,7 +115,7 @@ function nextState(facts: SpaceFacts, comingBytes: number): SpaceState {
   if (facts.state === 'out') {
     if (levelAfter < 0) return 'out';
     if (level >= 1 || (canCatchUp && (wouldFit || isNeeded))) return 'short';
-    // So many have stepped back that no returning member would complete a quorum.
+    // Rejoin if so many have stepped back that the others cannot form a quorum, even if all return.
     return source && !isDispensable(facts, ['short', 'absent', 'unknown']) ? 'short' : 'out';
   }
   if (level >= DISK_OUT_LEVEL) return 'short';
@@ -207,7 +207,7 @@ function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
 function cleared(facts: SpaceFacts, mayClearOwn: boolean): AlarmStep {
   const { alarmedIds, localId, quotaBytes, peers, role } = facts;
   if (quotaBytes >= 0 && facts.inUseBytes > QUOTA_CLEARED_SHARE * quotaBytes) return undefined;
-  // Such a member cannot clear its alarm, and raises it again if it returns without room.
+  // A member that is down cannot clear its alarm. It raises another if it returns without room.
   const isGone = (id: bigint): boolean =>
     ['absent', 'out'].includes(peers.find((peer) => peer.id === id)?.state ?? 'absent');
   const memberId = alarmedIds.find((id) =>

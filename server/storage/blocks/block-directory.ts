@@ -31,7 +31,7 @@ export class BlockDirectory {
     return this.#entryBefore(this.#pages.length - 1, this.#tail.entries.length);
   }
 
-  /** An estimate that takes every page for full. */
+  /** The estimated memory use, assuming that every page is full. */
   get memoryBytes(): number {
     return this.#pages.length * PAGE_MEMORY_BYTES;
   }

@@ -15,7 +15,7 @@ export const SMALL_BLOCK_BYTES: number = BLOCK_BYTES_MAX / 4;
 /** Entries of a directory page, which is written whole when one of its blocks changes. */
 export const PAGE_ENTRIES = 128;
 
-/** Its entries of 44 bytes, and the objects that hold them. */
+/** The memory of one page: its entries of 44 bytes, and the objects that hold them. */
 export const PAGE_MEMORY_BYTES: number = 48 * PAGE_ENTRIES;
 
 /** The last page is saved early when its blocks have this size, since a start reads them. */

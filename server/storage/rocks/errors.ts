@@ -73,12 +73,12 @@ export function damageOf(error: unknown): string | undefined {
   return (isInvalid || DAMAGE.test(message)) && !NOT_DAMAGE.test(message) ? message : undefined;
 }
 
-/** The disk did not deliver the bytes, which says nothing of whether they are intact. */
+/** True for an I/O error of a read. The stored bytes may still be intact. */
 export function isReadError(error: unknown): boolean {
   return damageOf(error)?.includes('Input/output error') === true;
 }
 
-/** A salvage skips corrupt blocks and tables. It cannot do without the manifest. */
+/** True for a corrupt block or table, which a salvage can skip. It needs an intact manifest. */
 export function isSalvageable(error: unknown): boolean {
   return damageOf(error)?.includes('Corruption') === true;
 }

@@ -23,7 +23,7 @@ export class NewestFiles {
   async names(): Promise<readonly string[]> {
     const { mtimeMs } = statSync(this.#directory);
     if (mtimeMs === this.#modifiedMs) return this.#names;
-    // Another change in the same tick would not show, and some file systems tick once a second.
+    // A second change within one timestamp tick is invisible, and a tick may last a second.
     const isSettled = Date.now() - mtimeMs > FILE_CLOCK_MS && mtimeMs % 1000 !== 0;
     this.#names = (await readdir(this.#directory))
       .filter((name) => this.#pattern.test(name))

@@ -130,7 +130,10 @@ export const WAITING_FILES_MAX = 8;
 export const HELD_FILE_BYTES_MIN: number = 2 * RELEASE_PIECE_BYTES;
 export const HELD_FILES_MAX = 128;
 
-/** A table that has not grown for this long is complete. If it is not, it is freed in one piece. */
+/**
+ * The time without growth after which a table counts as complete. After a wrong guess, the table is
+ * merely freed all at once.
+ */
 export const FINISHED_TABLE_MS = 10_000;
 
 /** Scan for new and deleted files after this much time or this many written bytes. */
@@ -172,10 +175,10 @@ export const READ_BLOCKS_MAX = 32;
 /** Adjacent records of a list are not copied if they fill this part of their block, or more. */
 export const DENSE_USED_PART = 8;
 
-/** The blocks that are kept for lists, unless the ceiling of loaded values is lower. */
+/** The most memory for blocks kept for lists, unless the ceiling of loaded values is lower. */
 export const KEPT_BLOCKS_BYTES_MAX: number = 128 * 1024 * 1024;
 
-/** A list of that size takes about this long. A slower client is not waiting for the store. */
+/** How long a block is kept: the time of a 128 MiB list. Slower lists are bound by their client. */
 export const KEPT_BLOCK_MS = 2000;
 
 /** Old blocks are freed at this interval, for about a millisecond. */
@@ -244,7 +247,7 @@ export const COMPRESSED_FILE = 'COMPRESSED';
 /** A table's dictionary is trained on 1.6 MB of samples, which are drawn from this much of it. */
 export const DICTIONARY_SOURCE_BYTES: number = 4 * 1024 * 1024;
 
-/** Where that cannot be set, each background job holds its whole table, which takes this more. */
+/** The extra memory without a limit on samples, when each background job holds its whole table. */
 export const UNLIMITED_TRAINING_BYTES: number = 256 * 1024 * 1024;
 
 /** A smaller store takes less disk than the logs beside it, and fits the page cache. */
@@ -273,13 +276,15 @@ export const ECHO_BYTES_MAX: number = 128 * 1024 * 1024;
 /** Attempts to reopen a store with compression. Each copies RocksDB's logs. */
 export const REOPEN_TRIES = 8;
 
-/** A copy of a smaller store takes a second or two. */
+/** The largest store that a defragmentation copies, which takes a second or two. */
 export const COPIED_STORE_BYTES_MAX: number = 256 * 1024 * 1024;
 
 /** How often the free space is checked while RocksDB compacts. It writes about 10 MB meanwhile. */
 export const RECLAIM_POLL_MS = 25;
 
-/** RocksDB deletes its old files in a thread. One that stays longer is read by a view. */
+/**
+ * The wait for RocksDB's thread to delete old files. A file that stays longer is read by a view.
+ */
 export const STALE_WAIT_MS = 2000;
 
 /**
@@ -289,10 +294,13 @@ export const STALE_WAIT_MS = 2000;
 export const STEP_FLUSHES = 4;
 export const STEP_DISK_PART: number = 1 / 16;
 
-/** Where that cannot be set, the input is at most this many tables. */
+/** The most tables that one compaction reads where its steps cannot be limited. */
 export const COMPACTED_TABLES_MAX = 25;
 
-/** Garbage can hide among small records, whose size in use counts more than they take. */
+/**
+ * The least garbage assumed in newly opened files, as a fraction of their size. The size in use
+ * overstates small records, so comparing the two sizes can miss garbage.
+ */
 export const UNKNOWN_GARBAGE_PART: number = 1 / 16;
 
 /** Turns in which the files of a store are captured, unless a flush or a compaction ends in it. */

@@ -332,7 +332,7 @@ export class RocksBackend implements Backend {
     return this.#live.physicalSizeBytes();
   }
 
-  /** The indexes of blocks and tables, and what compression needs beyond its share of memory. */
+  /** The memory of the block and table indexes, and of compression beyond its share. */
   memoryBytes(): number {
     const { state, isCompressed } = this.#live;
     const trainingBytes = isCompressed && !canCompact() ? UNLIMITED_TRAINING_BYTES : 0;

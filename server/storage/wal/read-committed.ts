@@ -13,7 +13,7 @@ import { RecordReader } from './record-reader.ts';
 import { listSegments, type SegmentName } from './segment-name.ts';
 import { decodeWalSnapshot } from './wal-messages.ts';
 
-/** Where reading goes on. */
+/** The position from which reading continues. */
 interface Cursor {
   /** Undefined before the first block. */
   segment: SegmentName | undefined;
@@ -29,7 +29,7 @@ export class CommittedReader {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #pause: () => Promise<void>;
-  /** Kept so that a read which follows another does not search its segment again. */
+  /** The end of the last read, so that the next one need not search its segment again. */
   #cursor: Cursor | undefined = undefined;
 
   /** `pause` is awaited between two blocks. */
@@ -102,7 +102,7 @@ export class CommittedReader {
   }
 }
 
-/** Takes a record in, and returns how many pending entries it shows to be committed. */
+/** Adds a record to the cursor, and returns how many pending entries it proves committed. */
 function committedCount(cursor: Cursor, reader: RecordReader, last: LogStart): number {
   const { type, bytes, dataStart, dataEnd } = reader;
   const { pending, nextIndex } = cursor;
@@ -122,7 +122,7 @@ function committedCount(cursor: Cursor, reader: RecordReader, last: LogStart): n
   // An entry replaces all entries from its index on.
   pending.length = Math.max(0, entry.index - cursor.nextIndex);
   if (entry.index < nextIndex) return 0;
-  // The reader uses its block again.
+  // Copy the data, since the reader reuses its buffer.
   pending.push({ ...entry, data: copyToSlab(entry.data) });
   return entry.index === last.index && entry.term === last.term ? pending.length : 0;
 }

@@ -11,7 +11,7 @@ export class SegmentList {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #logger: Logger;
-  /** Ascending. The last is the current one, except during a cut. */
+  /** The segments, oldest first. The last is the current one, except during a cut. */
   readonly #segments: SegmentName[];
   /** Sequence number of the oldest segment that a start needs. */
   #neededSequence: number;
@@ -44,7 +44,7 @@ export class SegmentList {
     return { spare, kept: this.#segments.length - 1 - spare };
   }
 
-  /** A start would read more than the last segment. */
+  /** True if a restart would need more than the last segment. */
   get needsOld(): boolean {
     return this.#neededSequence < this.last.sequence;
   }

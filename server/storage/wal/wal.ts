@@ -298,7 +298,7 @@ export class Wal {
     this.#segments.purge(segmentCountMax, keptBytesMax / this.#segmentSizeBytes);
   }
 
-  /** About what the segments before the current one take: those for `keepFrom`, and the others. */
+  /** The approximate size of the old segments: those kept for `keepFrom`, and the others. */
   get oldBytes(): { readonly spare: number; readonly kept: number } {
     const { spare, kept } = this.#segments.oldCounts;
     return { spare: spare * this.#segmentSizeBytes, kept: kept * this.#segmentSizeBytes };
@@ -309,7 +309,7 @@ export class Wal {
     this.#segments.purge(1, 1 + Math.floor(keptBytes / this.#segmentSizeBytes));
   }
 
-  /** A segment before the current one has not been released. */
+  /** True if a segment before the current one has not been released. */
   get needsOld(): boolean {
     return this.#segments.needsOld;
   }

@@ -17,10 +17,10 @@ export interface GarbageHost {
 
 export class Garbage {
   readonly #store: GarbageHost;
-  /** All bytes that were ever deleted, and how many of the first of them have left the disk. */
+  /** Running totals of the bytes deleted from the store, and of those removed from the disk. */
   #deletedBytes = 0;
   #removedBytes = 0;
-  /** Files with deleted records that were left to their readers. */
+  /** Replaced files that hold deleted records, and were kept for open views. */
   #stale: readonly string[] = [];
   #running: Promise<unknown> = Promise.resolve();
   /** The removal that has not begun yet, which further callers share. */
@@ -31,12 +31,12 @@ export class Garbage {
     this.forget();
   }
 
-  /** Uncompressed. It errs upwards, since RocksDB also frees space by itself. */
+  /** The uncompressed size of the garbage. An upper bound, since RocksDB frees some by itself. */
   get sizeBytes(): number {
     return this.#deletedBytes - this.#removedBytes;
   }
 
-  /** Files with records that `remove` has dropped are still there, for a view. */
+  /** True while an open view keeps files with records that `remove` has dropped. */
   get hasStaleFiles(): boolean {
     return this.#stale.some((file) => existsSync(file));
   }
@@ -56,7 +56,7 @@ export class Garbage {
     this.#deletedBytes += sizeBytes;
   }
 
-  /** For files whose past is unknown. */
+  /** Estimates the garbage from the size of the files, when their deletions were not counted. */
   forget(): void {
     const storedBytes = this.#store.liveGeneration.state.storedBytes();
     const surplusBytes = storedBytes - this.#store.sizeInUseBytes();
@@ -64,7 +64,7 @@ export class Garbage {
     this.add(Math.max(surplusBytes, Math.ceil(UNKNOWN_GARBAGE_PART * storedBytes)));
   }
 
-  /** Runs work that leaves out everything that has been deleted so far. */
+  /** Runs a rewrite, and then counts all earlier deletions as removed. */
   async removeBy(work: () => Promise<void>): Promise<void> {
     const deletedBytes = this.#deletedBytes;
     await work();
@@ -72,8 +72,8 @@ export class Garbage {
   }
 
   /**
-   * Removes what was deleted before this call. Without room it takes none, and throws.
-   * `prefersCopy`: a small store is copied if that fits, which also merges small blocks.
+   * Removes the records that were deleted before this call. Throws before it writes if space is
+   * short. `prefersCopy`: a small store is copied if that fits, which also merges small blocks.
    */
   remove(prefersCopy: boolean = false): Promise<void> {
     this.#next ??= this.#running.then(() => {
@@ -103,7 +103,7 @@ export class Garbage {
       });
     } catch (error) {
       if (live === this.#store.liveGeneration) throw error;
-      // A clone shares the old tables.
+      // The new generation may be a clone that shares the old tables, so start again.
       await this.#remove(prefersCopy);
     }
   }

@@ -131,7 +131,7 @@ export class GenerationDirectory {
   async reopen(number: number): Promise<Generation> {
     const directory = this.#pathOf(number);
     let verdict = await inspectGeneration(directory);
-    // RocksDB may have been compacting it when the power failed. No log may lack anything.
+    // The power may have failed during a compaction. Only the manifest may end early then.
     if (verdict.kind === 'early' && isOfManifest(verdict)) {
       await this.#endEarly(directory, verdict);
       verdict = await inspectGeneration(directory);

@@ -207,7 +207,7 @@ export class Generation {
     const columns = native.db_open(db, openOptionsOf(flushBytes, false), () => undefined);
     const opened = must(columns, 'the database behind a handle is open');
     const attached = new Generation(directory, db, opened, { flushBytes, isCompressed: false });
-    // That is left to the thread which owns the database.
+    // Only the thread that owns the database limits its compaction steps.
     attached.#limiting = Promise.resolve();
     return attached;
   }
@@ -293,14 +293,14 @@ export class Generation {
     });
   }
 
-  /** Frees the space of files that RocksDB has deleted, without waiting for the next look. */
+  /** Frees the space of files that RocksDB has deleted, without waiting for the next poll. */
   async releaseSpace(): Promise<void> {
     await this.#space?.look();
   }
 
   #limitSteps(): Promise<void> {
     if (this.#closing !== undefined || !canCompact()) return Promise.resolve();
-    // It fails when the options cannot be saved, but RocksDB uses them all the same.
+    // The call fails if the options cannot be saved, but RocksDB applies them anyway.
     this.#limiting ??= this.#track(
       setOptions(this.handle, stepOptionsOf(this.flushBytes, this.stepBytes)),
     ).catch(() => undefined);

@@ -1,5 +1,5 @@
-// Removes deleted records from the disk without a second copy of the store, and knows how much room
-// that or a copy needs. RocksDB does the work, in steps of a bounded size (tuning.ts).
+// Removes deleted records from the disk without a second copy of the store, and estimates the free
+// space that a removal needs. RocksDB does the work, in steps of a bounded size (tuning.ts).
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -30,7 +30,7 @@ export function neededBytes(live: Generation, inUseBytes: number, how: 'copy' | 
   return Math.ceil(writtenBytes) + keptFreeBytes(live.path);
 }
 
-/** Throws NoRoomError. */
+/** Throws NoRoomError if fewer than `wantedBytes` are free. */
 export function checkRoom(live: Generation, wantedBytes: number): void {
   const { freeBytes, totalBytes } = diskSpaceSync(live.path);
   // A file system that reports no size may still have room.
@@ -38,8 +38,8 @@ export function checkRoom(live: Generation, wantedBytes: number): void {
 }
 
 /**
- * Stops with NoRoomError before the disk is full. Resolves with the files that may still hold
- * deleted records, because a view reads them. RocksDB deletes them when that closes.
+ * Compacts all tables, or stops with NoRoomError before the disk is full. Resolves with the old
+ * files that open views still read. RocksDB deletes those when the views close.
  */
 export async function reclaim(live: Generation, inUseBytes: number): Promise<string[]> {
   checkRoom(live, neededBytes(live, inUseBytes, 'inPlace'));
@@ -62,7 +62,7 @@ export async function reclaim(live: Generation, inUseBytes: number): Promise<str
   return stale;
 }
 
-/** The estimate can be too low, and writers take room meanwhile. */
+/** Aborts a reclaim that would fill the disk, because of a low estimate or of concurrent writes. */
 async function guardRoom(live: Generation, ended: AbortController): Promise<void> {
   const leastBytes = keptFreeBytes(live.path);
   let mostBytes = 0;

@@ -74,7 +74,7 @@ export class Replacer {
     return this.#defragmenting !== undefined;
   }
 
-  /** Waits for whatever is replacing the live generation, however that ends. */
+  /** Waits until a running replacement of the live generation has succeeded or failed. */
   async whenChanged(): Promise<void> {
     await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
   }

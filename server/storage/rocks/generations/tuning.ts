@@ -62,15 +62,15 @@ export function openOptionsOf(flushBytes: number, isCompressed: boolean): OpenOp
   };
 }
 
-/** See STEP_FLUSHES. */
+/** The most input of one compaction step on this disk; see STEP_FLUSHES. */
 export function stepBytesOn(directory: string, flushBytes: number): number {
   const fittingBytes = Math.floor(STEP_DISK_PART * diskBytesOf(path.resolve(directory)));
   return Math.min(STEP_FLUSHES * flushBytes, fittingBytes || Infinity);
 }
 
 /**
- * Limits the steps of compactions. By default one may read 25 tables, and a table of deletions that
- * are spread evenly makes it do so. Also limits what is held to train a table's dictionary.
+ * Limits the steps of compactions. By default one may read 25 tables, and a table of evenly spread
+ * deletions makes it do so. Also limits the buffer for training a table's dictionary.
  */
 export function stepOptionsOf(flushBytes: number, stepBytes: number): string {
   const training = `compression_opts.max_dict_buffer_bytes=${DICTIONARY_SOURCE_BYTES}`;

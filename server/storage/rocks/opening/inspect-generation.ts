@@ -71,8 +71,8 @@ export async function inspectGeneration(directory: string): Promise<GenerationVe
 }
 
 /**
- * RocksDB deletes what an edit makes obsolete only after it has synced the edit. If all is still
- * there, the edits before the hole describe the whole database.
+ * Judges a manifest with a torn last edit. RocksDB deletes obsolete files only after it has synced
+ * the edit. If they all still exist, the edits before the hole describe the whole database.
  */
 function withHole(
   verdict: LogsVerdict,

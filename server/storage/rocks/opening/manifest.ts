@@ -70,7 +70,7 @@ export class Manifest {
   readonly tables: Map<number, ManifestTable> = new Map();
   /** Where the last valid edit ends. */
   goodBytes = 0;
-  /** What follows there is an append of which only some sectors have reached the disk. */
+  /** True if a torn append follows `goodBytes`: only some of its sectors have reached the disk. */
   hasHole = false;
   /** Sequence number of the newest write that is in a table. */
   tablesSequence: number;

@@ -12,7 +12,7 @@ import { BOOK_READ_BYTES } from '../limits.ts';
 
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
-/** No disk writes less at once. */
+/** The smallest unit that a disk writes. */
 const SECTOR_BYTES_MIN = 512;
 const FULL = 1;
 const FIRST = 2;
@@ -90,7 +90,7 @@ export class RecordLog {
     this.#position = offset;
   }
 
-  /** Whether what follows the last good record has only zeros in one of its sectors. */
+  /** Whether a sector after the last good record holds only zeros. */
   hasEmptySector(): boolean {
     const sector = Buffer.allocUnsafe(SECTOR_BYTES_MIN);
     for (let at = this.goodBytes; at < this.sizeBytes; ) {

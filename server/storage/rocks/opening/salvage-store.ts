@@ -96,7 +96,7 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
 
 /** Cuts RocksDB's logs and manifest back to their last consistent state, if they have one. */
 async function trimLogs(directory: string): Promise<GenerationVerdict> {
-  // A start refuses to lose what was synced. A salvage takes what is left.
+  // A start refuses to lose synced writes, but a salvage accepts that loss.
   await rm(path.join(directory, SYNCED_FILE), { force: true });
   const verdict = await inspectGeneration(directory);
   if (verdict.kind !== 'early') return verdict;

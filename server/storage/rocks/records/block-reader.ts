@@ -49,11 +49,11 @@ interface ManyRequest {
   readonly values: (Uint8Array | undefined)[];
   /** The request uses at least half of the records of its blocks. */
   readonly isDense: boolean;
-  /** The places of values that must not stay views of their blocks. */
+  /** The positions of the values that must be copied out of their blocks. */
   readonly copied: number[];
 }
 
-/** Sets the values at some places of a request to views of a block. */
+/** Sets the values at the given positions of a request to views of a block. */
 function takeValues(kept: KeptBlock, places: readonly number[], request: ManyRequest): KeptBlock {
   const { mains, subs, values } = request;
   const { block } = kept;

@@ -1,5 +1,5 @@
-// Keeps the blocks that a list has used in part, for a moment. Keys that were updated at random lie
-// in the blocks of other keys of the same list, which would otherwise read a block for each value.
+// A short-lived cache of the blocks that a list has partly read. After random updates, the keys of
+// a list are scattered over shared blocks, and it would otherwise read a block for each value.
 
 import { assert } from '../../../../lib/base/assert.ts';
 import { clearInterval, setInterval } from '../../../../lib/process/real-timers.ts';
@@ -10,16 +10,16 @@ export interface KeptBlock {
   readonly entry: BlockEntry;
   readonly block: Block;
   readonly readMs: number;
-  /** Records that nobody has taken yet. */
+  /** The number of records that have not been read yet. */
   leftCount: number;
-  /** A value is a view of it, so it must not be freed. */
+  /** True if a returned value is a view of the block, which must then not be freed. */
   isShared: boolean;
 }
 
 export class KeptBlocks {
   readonly #bytesMax: number;
   readonly #free: (block: Block) => void;
-  /** By checksum, oldest first. */
+  /** The blocks by checksum, oldest first. */
   readonly #kept: Map<number, KeptBlock> = new Map();
   #sizeBytes = 0;
   #timer: NodeJS.Timeout | undefined = undefined;
@@ -38,7 +38,7 @@ export class KeptBlocks {
     return kept !== undefined && spans(kept.entry, lastMain, lastSub) ? kept : undefined;
   }
 
-  /** Keeps the blocks that a read has used unless they are used up, and frees others. */
+  /** Keeps the blocks of a read that still have unread records, and frees the others. */
   settle(used: readonly KeptBlock[]): void {
     // A block is listed twice if another with the same checksum came between its records.
     for (const one of new Set(used)) {
@@ -65,7 +65,7 @@ export class KeptBlocks {
     this.#timer = undefined;
   }
 
-  /** Leaves them to the garbage collector, since freeing thousands would be a pause. */
+  /** Leaves all blocks to the garbage collector, since freeing thousands would cause a pause. */
   clear(): void {
     if (this.#sizeBytes > 0) this.#kept.clear();
     this.#sizeBytes = 0;

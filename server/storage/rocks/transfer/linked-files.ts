@@ -28,7 +28,7 @@ export class LinkedFiles {
   /** If it throws, it has not called `onView`. */
   static async open({ store, signal, onView }: ViewOptions): Promise<LinkedFiles> {
     if (store.hasOldLayout) throw new Error('the store has an old format');
-    // The tables go as they are, so they must not hold what has been deleted.
+    // The tables are sent unchanged, so they must not hold deleted records.
     const { garbage } = store;
     const hadGarbage = garbage.sizeBytes > 0;
     if (hadGarbage && garbage.isRemovedInPlace) {
@@ -72,7 +72,7 @@ export class LinkedFiles {
     return this.#isClosed;
   }
 
-  /** The size of the files that the generation in a directory no longer has. */
+  /** The size of the linked files that the live generation has deleted since. */
   async heldBytes(liveDirectory: string): Promise<number> {
     const live = new Set(await readdir(liveDirectory));
     return this.#files.reduce(
