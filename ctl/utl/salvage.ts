@@ -53,7 +53,7 @@ async function addLog(store: SalvagedStore, wal: string, target: Target): Promis
   ];
   if (tail.kind !== 'read') return lost(tail.reason);
   if (!hasWrites(tail)) return [];
-  if (!store.isIndexSure) return lost('the damage hides which of them the store has');
+  if (!store.isIndexReliable) return lost('the damage hides which of them the store has');
   const file = join(target.scratch, 'with-log.db');
   try {
     const applied = await exportWithLogTail(target.file, tail, { scratch: target.scratch, file });

@@ -5,7 +5,7 @@ import { assert, at } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Entry } from '../raft/types.ts';
 import { WalError } from '../storage/wal/wal-error.ts';
-import { OUTLINE_BYTES } from './limits.ts';
+import { EVICTED_SEGMENT_BYTES } from './limits.ts';
 import type { LogPosition } from './names.ts';
 import type { Digest, EntryMark } from './records.ts';
 import { redact } from './redact.ts';
@@ -31,7 +31,7 @@ export interface StoredLog {
 
 /** The memory that a segment takes. */
 export function keptBytesOf({ bytes, times }: KeptSegment): number {
-  return bytes?.length ?? OUTLINE_BYTES + times.byteLength;
+  return bytes?.length ?? EVICTED_SEGMENT_BYTES + times.byteLength;
 }
 
 /**

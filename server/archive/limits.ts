@@ -13,10 +13,10 @@ export const SEGMENT_BYTES_MAX: number = 8 * 1024 * 1024;
 export const RECENT_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /** The memory that an evicted segment still takes, not counting its commit times. */
-export const OUTLINE_BYTES = 600;
+export const EVICTED_SEGMENT_BYTES = 600;
 
 /** Entries that are read before the archive's last one, to find the command that identifies it. */
-export const REACH_BACK_ENTRIES = 1000;
+export const PRECEDING_ENTRIES = 1000;
 
 /**
  * A base is due when the log since the last one reaches the database size, and at least this size.

@@ -155,7 +155,7 @@ async function isOwn(head: Head, order: TakeOver): Promise<boolean> {
   const isFork = forkIndex !== undefined;
   // Members that were left behind may still write to a chain from before the fork.
   if (isFork && head.last.index <= forkIndex) return false;
-  await recent.reachBack(head.last.index, start.timeMs);
+  await recent.loadEarlier(head.last.index, start.timeMs);
   if (!(await recent.has(head.last, isFork))) return false;
   // Segments without a head may belong to a discarded log tail. They normally follow the head
   // directly, and listing the whole chain would delay the first round by seconds.

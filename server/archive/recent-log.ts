@@ -16,7 +16,7 @@ import {
 } from './kept-segment.ts';
 import {
   CLOCK_STEP_MS_MAX,
-  REACH_BACK_ENTRIES,
+  PRECEDING_ENTRIES,
   RECENT_BYTES_MAX,
   SEGMENT_BYTES_MAX,
 } from './limits.ts';
@@ -45,14 +45,14 @@ export class RecentLog {
   readonly #leases: LeaseSettings;
   readonly #limits: RecentLogLimits;
   readonly #stored: StoredLog | undefined;
-  /** The index just before the entries buffered at startup. `reachBack` clears it. */
+  /** The index just before the entries buffered at startup. `loadEarlier` clears it. */
   #startIndex: number | undefined;
   #neededIndex = 0;
   /** Finished, ascending without gaps. The last one stays until there is another. */
   #segments: KeptSegment[] = [];
   #segmentBytes = 0;
   /** The part of the buffer's size that evicted segments take. */
-  #outlineBytes = 0;
+  #evictedBytes = 0;
   #open: SegmentWriter | undefined = undefined;
   #last: Entry | undefined = undefined;
   #lastIndex: number;
@@ -151,14 +151,14 @@ export class RecentLog {
    * Loads the entries from `index` up to the first one buffered at startup from the Raft log. Their
    * commit times are lost, so they get `timeMs`.
    */
-  async reachBack(index: number, timeMs: number): Promise<void> {
+  async loadEarlier(index: number, timeMs: number): Promise<void> {
     const [first] = this.#segments;
     if (this.#stored === undefined || first === undefined) return;
     if (first.after.index !== this.#startIndex || index > first.after.index) return;
     const { segmentBytesMax } = this.#limits;
     const limits = { segmentBytesMax, totalBytesMax: 2 * segmentBytesMax };
     const earlier = new RecentLog({ index: 0, term: 0 }, this.#leases, limits, this.#stored);
-    const fromIndex = Math.max(1, index - REACH_BACK_ENTRIES);
+    const fromIndex = Math.max(1, index - PRECEDING_ENTRIES);
     for await (const entries of undamaged(this.#stored.read(fromIndex, first.after))) {
       earlier.add(entries, timeMs);
     }
@@ -167,7 +167,7 @@ export class RecentLog {
     if (earlier.lastFinished?.index !== first.after.index || this.#segments[0] !== first) return;
     this.#segments.unshift(...earlier.#segments);
     this.#segmentBytes += earlier.#segmentBytes;
-    this.#outlineBytes += earlier.#outlineBytes;
+    this.#evictedBytes += earlier.#evictedBytes;
     this.#trim();
   }
 
@@ -246,7 +246,7 @@ export class RecentLog {
     this.#commandCrcs = [0, 0];
     this.#segments = [];
     this.#segmentBytes = 0;
-    this.#outlineBytes = 0;
+    this.#evictedBytes = 0;
     this.#neededIndex = index;
     this.#open = undefined;
     this.#lastIndex = index - 1;
@@ -268,13 +268,13 @@ export class RecentLog {
     const { totalBytesMax } = this.#limits;
     while (this.#segmentBytes > totalBytesMax) {
       const segment = this.#segments.find(({ bytes }) => bytes !== undefined);
-      const mayStay = this.#stored !== undefined && 2 * this.#outlineBytes <= totalBytesMax;
+      const mayStay = this.#stored !== undefined && 2 * this.#evictedBytes <= totalBytesMax;
       if (segment === undefined || !mayStay) this.#dropFirst();
       else {
         this.#segmentBytes -= keptBytesOf(segment);
         segment.bytes = undefined;
         this.#segmentBytes += keptBytesOf(segment);
-        this.#outlineBytes += keptBytesOf(segment);
+        this.#evictedBytes += keptBytesOf(segment);
       }
     }
   }
@@ -283,7 +283,7 @@ export class RecentLog {
     const first = at(this.#segments, 0);
     this.#segments.shift();
     this.#segmentBytes -= keptBytesOf(first);
-    if (first.bytes === undefined) this.#outlineBytes -= keptBytesOf(first);
+    if (first.bytes === undefined) this.#evictedBytes -= keptBytesOf(first);
     this.#neededIndex = Math.max(this.#neededIndex, first.last.index + 1);
     assert(this.#segments.length > 0 || this.#segmentBytes === 0, 'an empty recent log has bytes');
   }

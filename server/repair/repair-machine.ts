@@ -98,7 +98,7 @@ export class RepairMachine {
   #review = { dueMs: 0, waitMs: 0 };
   #surveyCount = 0;
   /** The last verdict was a read error. */
-  #mayPass = false;
+  #wasReadError = false;
   /** This start has found the recorded damage gone, and the member has not served since. */
   #wasCleared = false;
 
@@ -147,7 +147,7 @@ export class RepairMachine {
     const before = this.#state;
     if (before === 'ended') return [];
     if (review.kind === 'intact') return this.#clear();
-    if (review.kind !== 'unknown') this.#mayPass = review.kind === 'unreadable';
+    if (review.kind !== 'unknown') this.#wasReadError = review.kind === 'unreadable';
     const waitMs = this.#planReview(tookMs);
     if (before === 'waiting' && !this.#options.mayCopy) return this.#openDamaged();
     if (before !== 'suspect') return [{ kind: 'survey', delayMs: 0 }];
@@ -225,7 +225,7 @@ export class RepairMachine {
       return [...this.#advise(plan.advice), ...(mayWait ? [this.#next()] : this.#openDamaged())];
     }
     // The first round only lets leadership move and calls in flight finish.
-    const isEarly = this.#surveyCount++ < (this.#mayPass ? READ_ERROR_SURVEYS : 1);
+    const isEarly = this.#surveyCount++ < (this.#wasReadError ? READ_ERROR_SURVEYS : 1);
     if (plan.kind !== 'repair') return [...this.#advise(plan.advice), this.#next()];
     if (isEarly) return [this.#next()];
     if (!canRestart) {

@@ -136,9 +136,9 @@ export class SnapshotExports {
         abort.signal.throwIfAborted();
         logger.info('cannot link the files of the store; sending a database instead', { error });
       };
-      const isHarmful = store.garbage.sizeBytes > 0 && (await this.wouldRewriteEndOne());
+      const isBlocked = store.garbage.sizeBytes > 0 && (await this.blocksRewrite());
       const linked =
-        store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN && !isHarmful
+        store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN && !isBlocked
           ? await LinkedFiles.open({ store, onView, signal: abort.signal }).catch(failed)
           : undefined;
       if (linked === undefined) return this.#openStream('peer', path, abort, onView);
@@ -182,7 +182,7 @@ export class SnapshotExports {
   }
 
   /** Whether the disk lacks the room for new tables beside those that an export reads. */
-  async wouldRewriteEndOne(): Promise<boolean> {
+  async blocksRewrite(): Promise<boolean> {
     const { store, directory } = this.#deps;
     if (!this.isReading) return false;
     const room = storeRoom(store, await diskSpaceOf(directory));
@@ -200,7 +200,7 @@ export class SnapshotExports {
   }
 
   /** Cancels all exports, so that their files are freed. */
-  yieldSpace(): void {
+  cancelForSpace(): void {
     for (const { abort } of this.#live) abort.abort(new EtcdError('noSpaceForSnapshot'));
   }
 

@@ -126,7 +126,7 @@ function simDatabases(process: SimProcess, backend: SimBackend): Databases {
         return machine.store.backup !== undefined;
       },
       heldBytes: async () => machine.store.backup?.heldBytes ?? 0,
-      yieldSpace: () => {
+      cancelForSpace: () => {
         machine.store.backup = undefined;
       },
     }),

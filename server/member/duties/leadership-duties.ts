@@ -34,13 +34,13 @@ export class HandOver {
     this.#peers = peers;
   }
 
-  tick(ofLog: 'stalled' | 'slow' | undefined): void {
+  tick(logReason: 'stalled' | 'slow' | undefined): void {
     const { raft, node, disk } = this.#member;
     this.#commits = [...this.#commits, raft.committed].slice(-CURRENT_HEARTBEATS);
     const isDamaged = disk.damage !== '' || disk.isDiverged;
-    const reason = isDamaged ? 'damaged' : disk.space === 'short' ? 'short' : ofLog;
+    const reason = isDamaged ? 'damaged' : disk.space === 'short' ? 'short' : logReason;
     // A leader with a hung disk cannot wait for the survey, so it starts as soon as the log lags.
-    if (ofLog === 'stalled') this.start(ofLog);
+    if (logReason === 'stalled') this.start(logReason);
     else if ((reason || node.stalls.isLagging) && this.#isSurveyed() && reason) this.start(reason);
   }
 

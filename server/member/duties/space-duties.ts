@@ -52,11 +52,11 @@ class SpaceDuties {
   readonly #member: Member;
   readonly #hooks: SpaceHooks;
   /** For each member, the last time at which the leader listed it as an active follower. */
-  readonly #followsMs: Map<unknown, number> = new Map();
+  readonly #lastActiveMs: Map<unknown, number> = new Map();
   #cancel: Cancel = nothing;
   #isStopped = false;
   #level = Infinity;
-  #looked = { index: -1, atMs: Number.NEGATIVE_INFINITY };
+  #checked = { index: -1, atMs: Number.NEGATIVE_INFINITY };
   #isReclaiming = false;
   #isProposing = false;
   /** The earliest time for the next reclaim, and for the next deletion of set-aside files. */
@@ -83,15 +83,15 @@ class SpaceDuties {
       const delayMs = this.#level < HURRIED_SPACE_LEVEL ? HURRIED_SPACE_LOOK_MS : SPACE_LOOK_MS;
       if (!this.#isStopped) this.#cancel = host.scheduler.after(delayMs, () => this.#poll());
     };
-    const isWritten = node.appliedIndex !== this.#looked.index;
-    const isDue = this.#nowMs - this.#looked.atMs >= IDLE_SPACE_LOOK_MS;
+    const isWritten = node.appliedIndex !== this.#checked.index;
+    const isDue = this.#nowMs - this.#checked.atMs >= IDLE_SPACE_LOOK_MS;
     if (isWritten || isDue || disk.space !== 'room' || node.applier.hasNoSpace) {
-      this.#looked = { index: node.appliedIndex, atMs: this.#nowMs };
-      this.#look(isWritten).then(next, this.#hooks.onFatal);
+      this.#checked = { index: node.appliedIndex, atMs: this.#nowMs };
+      this.#check(isWritten).then(next, this.#hooks.onFatal);
     } else next();
   }
 
-  async #look(isWritten: boolean): Promise<void> {
+  async #check(isWritten: boolean): Promise<void> {
     // A disk that cannot be asked is the stall guard's business.
     const measured = await this.#measure().catch(() => undefined);
     if (measured === undefined || this.#isStopped) return;
@@ -153,14 +153,14 @@ class SpaceDuties {
       .filter(({ backlog }) => backlog.length > 0)
       .sort((a, b) => +b.isLeader - +a.isLeader || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0));
     const { followerIds = [], memberIds = [], appliedIndex = 0, storeBytes = 0 } = newest ?? {};
-    for (const id of followerIds) this.#followsMs.set(id, this.#nowMs);
+    for (const id of followerIds) this.#lastActiveMs.set(id, this.#nowMs);
     // Without Raft connections, only the leader's list can tell this member of its removal.
     const isListed = (id: bigint): boolean => memberIds.includes(formatId(id));
     const isLeftOut = others.some(({ id }) => isListed(id)) && !isListed(membership.localId);
     if (disk.space === 'out' && isLeftOut && appliedIndex > raft.committed) this.#hooks.onRemoved();
     const stateOf = (id: bigint): PeerSpace['state'] => {
       const answer = survey(id);
-      const silentMs = this.#nowMs - (this.#followsMs.get(formatId(id)) ?? -Infinity);
+      const silentMs = this.#nowMs - (this.#lastActiveMs.get(formatId(id)) ?? -Infinity);
       // The leader still hears from that member, so only our link to it is down.
       if (answer === 'absent' && silentMs < config.electionTimeoutMs) return 'room';
       if (typeof answer === 'string') return answer;
@@ -184,7 +184,7 @@ class SpaceDuties {
     } else if (spare === 'held') {
       logger.warn('the disk is filling; ending snapshot transfers', { 'held-bytes': sizeBytes });
       storage.spill?.clear();
-      exports.yieldSpace?.();
+      exports.cancelForSpace?.();
     } else if (this.#nowMs >= this.#nextMs.aside) {
       this.#nextMs.aside = this.#nowMs + SPACE_RETRY_MS;
       logger.warn('the disk is filling; deleting files that were set aside', { bytes: sizeBytes });

@@ -79,7 +79,7 @@ export interface StorageFiles {
 
 export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'> &
   Partial<
-    Pick<SnapshotExports, 'files' | 'heldBytes' | 'yieldSpace' | 'isReading' | 'wouldRewriteEndOne'>
+    Pick<SnapshotExports, 'files' | 'heldBytes' | 'cancelForSpace' | 'isReading' | 'blocksRewrite'>
   >;
 
 /** Sends and receives the store as a bbolt database. `index` is the raft snapshot's. */

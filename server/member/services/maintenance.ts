@@ -102,8 +102,8 @@ function defragment(
   const compacted = new Promise<void>((resolve) => node.background.waitCompactions(resolve));
   const isDone = compacted.then(async () => {
     // etcd: a defragmentation waits for every running snapshot.
-    if (await exports.wouldRewriteEndOne?.()) logger.info('defragmentation waits for a snapshot');
-    while (await exports.wouldRewriteEndOne?.()) await wait(PROCESS_SCHEDULER, SPACE_LOOK_MS);
+    if (await exports.blocksRewrite?.()) logger.info('defragmentation waits for a snapshot');
+    while (await exports.blocksRewrite?.()) await wait(PROCESS_SCHEDULER, SPACE_LOOK_MS);
     await storage.backend.defragment();
   });
   settle(isDone, (error) => {

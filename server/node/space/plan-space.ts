@@ -83,7 +83,7 @@ export interface SpacePlan {
 
 export function planSpace(facts: SpaceFacts): SpacePlan {
   const { disks, reclaiming, isGuarded } = facts;
-  const drop = dropped(facts);
+  const drop = filesToDrop(facts);
   const droppedBytes = drop.reduce((sum, spare) => sum + facts.spareBytes[spare], 0);
   const isDue = reclaiming === 'running' || isWorthReclaiming(facts, droppedBytes);
   const reclaims = isDue && reclaiming === 'idle';
@@ -91,7 +91,7 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
   const state = nextState(facts, droppedBytes + (isDue ? facts.garbageBytes : 0));
   const isMakingRoom = state === 'room' && isDue && reclaiming !== 'blocked';
   const alarm = state === 'out' ? undefined : alarmStep(facts, state, isMakingRoom);
-  assert(state === 'room' || levelOf(disks) < DISK_CLEARED_LEVEL, 'a member with room retreats');
+  assert(state === 'room' || levelOf(disks) < DISK_CLEARED_LEVEL, 'a member with room is short');
   assert(alarm?.kind !== 'raise' || !isDispensable(facts), 'NOSPACE stops a quorum that has room');
   return { drop, reclaims, paces: isMakingRoom && diskLevel(disks.store) < 1, state, alarm };
 }
@@ -125,10 +125,10 @@ function nextState(facts: SpaceFacts, comingBytes: number): SpaceState {
 }
 
 function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean): AlarmStep {
-  if (isDispensable(facts)) return cleared(facts, true);
+  if (isDispensable(facts)) return clearStep(facts, true);
   // Writes that resume during a removal would take the room that it needs, and be refused again.
   const waits = isMakingRoom && spareRoomBytes(facts.disks.store) < 0;
-  if (state === 'room') return cleared(facts, !waits);
+  if (state === 'room') return clearStep(facts, !waits);
   if (isDispensable(facts, ['unknown'])) return undefined;
   // The writes that still fit go on if a peer is merely absent, or the only other voter has room.
   const voters = facts.peers.filter(({ isLearner }) => !isLearner);
@@ -136,7 +136,7 @@ function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean):
   const raiseLevel = isPair || isDispensable(facts, ['unknown', 'absent']) ? DISK_OUT_LEVEL : 1;
   const level = levelOf(facts.disks);
   if (level < raiseLevel && !isAlarmed(facts)) return { kind: 'raise', memberId: facts.localId };
-  return cleared(facts, level >= raiseLevel + DISK_CLEARED_LEVEL - 1);
+  return clearStep(facts, level >= raiseLevel + DISK_CLEARED_LEVEL - 1);
 }
 
 /**
@@ -169,7 +169,7 @@ function roomLevel(facts: SpaceFacts): number {
 }
 
 /** Chooses the files to delete, least valuable first, until enough space is free. */
-function dropped(facts: SpaceFacts): Spare[] {
+function filesToDrop(facts: SpaceFacts): Spare[] {
   const { disks, spareBytes } = facts;
   // A failed backup or a gap in the archive is worse than a disk that is merely tight.
   const levels: Partial<Record<Spare, number>> = {
@@ -204,7 +204,7 @@ function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
   );
 }
 
-function cleared(facts: SpaceFacts, mayClearOwn: boolean): AlarmStep {
+function clearStep(facts: SpaceFacts, mayClearOwn: boolean): AlarmStep {
   const { alarmedIds, localId, quotaBytes, peers, role } = facts;
   if (quotaBytes >= 0 && facts.inUseBytes > QUOTA_CLEARED_SHARE * quotaBytes) return undefined;
   // A member that is down cannot clear its alarm. It raises another if it returns without room.

@@ -507,7 +507,7 @@ export class RocksBackend implements Backend {
 
   #startOver(state: StoredState): void {
     this.#state = state;
-    this.garbage.forget();
+    this.garbage.estimate();
     this.#staged.clear();
     this.#isStaged = false;
     this.#isUnfinished = false;

@@ -28,7 +28,7 @@ export class Garbage {
 
   constructor(store: GarbageHost) {
     this.#store = store;
-    this.forget();
+    this.estimate();
   }
 
   /** The uncompressed size of the garbage. An upper bound, since RocksDB frees some by itself. */
@@ -57,7 +57,7 @@ export class Garbage {
   }
 
   /** Estimates the garbage from the size of the files, when their deletions were not counted. */
-  forget(): void {
+  estimate(): void {
     const storedBytes = this.#store.liveGeneration.state.storedBytes();
     const surplusBytes = storedBytes - this.#store.sizeInUseBytes();
     this.#removedBytes = this.#deletedBytes;

@@ -38,13 +38,13 @@ export interface SalvagedStore {
   /** The newest revision in a damaged table; 0 without one. */
   readonly damagedRevisionMax: number;
   /** The stored index is that of the newest stored write, so the Raft log can continue from it. */
-  readonly isIndexSure: boolean;
+  readonly isIndexReliable: boolean;
   /** What is wrong with RocksDB's log or manifest, so that the newest writes may be missing. */
   readonly logProblem: string | undefined;
   close(): Promise<void>;
 }
 
-interface Harm {
+interface Losses {
   readonly blanked: BlankedBlock[];
   readonly dropped: DroppedTable[];
 }
@@ -56,7 +56,7 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
   refuseNewerFormat(options.directory);
   const { temporary, name, remove } = await linkStore(path.resolve(options.directory), options);
   const copy = path.join(temporary, name);
-  const harm: Harm = { blanked: [], dropped: [] };
+  const losses: Losses = { blanked: [], dropped: [] };
   let generation: Generation | undefined;
   const close = async (): Promise<void> => {
     await generation?.close();
@@ -71,8 +71,8 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
     const hasIndexInLog =
       rest.kind === 'whole' ? rest.lastWrites.get('meta', INDEX_KEY) !== undefined : undefined;
     const manifest = readManifest(copy);
-    generation = await openReadable(copy, harm);
-    const extent = extentOf(harm, manifest, hasIndexInLog);
+    generation = await openReadable(copy, losses);
+    const extent = extentOf(losses, manifest, hasIndexInLog);
     const hasMeta = !extent.lacksMeta;
     // This also rolls back a transaction that was written in part.
     const state = await loadState(generation).catch((error: unknown) => {
@@ -84,7 +84,7 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
       directory: layout instanceof BlockLayout ? layout.directory : undefined,
       logProblem:
         'reason' in verdict ? verdict.reason.replaceAll(temporary, options.directory) : undefined,
-      ...harm,
+      ...losses,
       ...extent,
       close,
     };
@@ -109,10 +109,10 @@ async function trimLogs(directory: string): Promise<GenerationVerdict> {
 
 /** `hasIndexInLog` is undefined if RocksDB's logs do not fit its tables. */
 function extentOf(
-  { blanked, dropped }: Harm,
+  { blanked, dropped }: Losses,
   { tables, columns }: Manifest,
   hasIndexInLog: boolean | undefined,
-): Pick<SalvagedStore, 'lacksMeta' | 'lacksRevisions' | 'damagedRevisionMax' | 'isIndexSure'> {
+): Pick<SalvagedStore, 'lacksMeta' | 'lacksRevisions' | 'damagedRevisionMax' | 'isIndexReliable'> {
   const isMeta = ({ columnId }: ManifestTable): boolean => columns.get(columnId)?.name === 'meta';
   const all = [...tables.values()];
   const harmed = [...dropped, ...all.filter(({ name }) => blanked.some((b) => b.table === name))];
@@ -124,11 +124,14 @@ function extentOf(
     lacksMeta: harmed.some(isMeta) || blanked.some((block) => block.isMeta),
     lacksRevisions: revisions.length > 0 || blanked.some((block) => !block.isMeta),
     damagedRevisionMax: Math.max(0, ...revisions.map(({ lastMain }) => lastMain)),
-    isIndexSure: hasIndexInLog !== undefined && (hasIndexInLog || hasIndexInTable),
+    isIndexReliable: hasIndexInLog !== undefined && (hasIndexInLog || hasIndexInTable),
   };
 }
 
-async function openReadable(directory: string, { blanked, dropped }: Harm): Promise<Generation> {
+async function openReadable(
+  directory: string,
+  { blanked, dropped }: Losses,
+): Promise<Generation> {
   const drop = (table: DroppedTable): Promise<void> => {
     dropped.push(table);
     return dropTable(directory, table);
