@@ -139,7 +139,7 @@ export class SnapshotExports {
       const isBlocked = store.garbage.sizeBytes > 0 && (await this.blocksRewrite());
       const linked =
         store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN && !isBlocked
-          ? await LinkedFiles.open({ store, onView, signal: abort.signal }).catch(failed)
+          ? await LinkedFiles.open({ store, onView, signal: abort.signal }, logger).catch(failed)
           : undefined;
       if (linked === undefined) return this.#openStream('peer', path, abort, onView);
       this.#linked = [...this.#linked.filter(({ isClosed }) => !isClosed), linked];

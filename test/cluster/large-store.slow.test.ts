@@ -75,6 +75,8 @@ it('joins although it is killed at each step of a transfer of files', () =>
   TestCluster.run({ size: 1 }, async (cluster) => {
     const first = cluster.member('a');
     await write(first, 280, noise);
+    await write(first, 2, noise);
+    await compact(first);
     for (const point of ['transferAfterFiles', 'transferAfterVerify']) {
       const env = { GOFAIL_FAILPOINTS: `${point}=panic` };
       const learner = await cluster.create({ name: point, hasFailpoints: true, env });
@@ -86,6 +88,7 @@ it('joins although it is killed at each step of a transfer of files', () =>
       await first.client.cluster.memberRemove((await learner.status()).header.memberId);
       await cluster.remove(learner);
     }
+    expect(first.log).toMatch(/the receiver waits.*removed deleted records from the disk/s);
   }));
 
 it('repairs a damaged store from the files of a peer', () =>

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { readdir, rm } from 'node:fs/promises';
 import { assert } from '../../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
+import type { Logger } from '../../../../lib/base/logger.ts';
 import { EXPORT_PIECE_BYTES } from '../../limits.ts';
 import type { ViewOptions } from '../bulk/snapshot-thread.ts';
 import { type SentFile, sendFiles, streamBytesOf } from './file-stream.ts';
@@ -26,13 +27,23 @@ export class LinkedFiles {
   }
 
   /** If it throws, it has not called `onView`. */
-  static async open({ store, signal, onView }: ViewOptions): Promise<LinkedFiles> {
+  static async open(
+    { store, signal, onView }: ViewOptions,
+    logger?: Logger,
+  ): Promise<LinkedFiles> {
     if (store.hasOldLayout) throw new Error('the store has an old format');
     // The tables are sent unchanged, so they must not hold deleted records.
     const { garbage } = store;
     const hadGarbage = garbage.sizeBytes > 0;
     if (hadGarbage && garbage.isRemovedInPlace) {
+      const startMs = performance.now();
+      logger?.info('removing deleted records before sending the store; the receiver waits', {
+        'store-bytes': store.diskBytes(),
+      });
       await Promise.race([garbage.remove(), ...(signal ? [once(signal, 'abort')] : [])]);
+      signal?.throwIfAborted();
+      const took = `${Math.round(performance.now() - startMs)}ms`;
+      logger?.info('removed deleted records from the disk', { took });
     }
     signal?.throwIfAborted();
     if (garbage.hasStaleFiles || (hadGarbage && !garbage.isRemovedInPlace)) {
