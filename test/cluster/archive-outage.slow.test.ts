@@ -54,11 +54,11 @@ it('continues its chain from the Raft log', () =>
     });
   }));
 
-it('keeps no more log for a failing archive than the quota allows', () =>
+it('keeps no more log for a failing archive than half of the quota', () =>
   TestCluster.run({}, async (cluster) => {
     writeFileSync(`${cluster.root}/file`, '');
     const args = [
-      ...[`--archive-url=file://${cluster.root}/file`, `--quota-backend-bytes=${100 * MIB}`],
+      ...[`--archive-url=file://${cluster.root}/file`, `--quota-backend-bytes=${240 * MIB}`],
       ...[`--memory-limit-bytes=${256 * MIB}`, '--max-wals=1', '--quota-mode=in-use'],
     ];
     const member = await cluster.create({ name: 'a', args });

@@ -140,11 +140,11 @@ function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean):
 }
 
 /**
- * How much log may be kept for an archive and for peers together: the part of the quota that the
- * store leaves. Free space is no bound, since it shows neither a sizeLimit nor other Pods' needs.
+ * How much log may be kept for an archive and for peers together: half of the unused quota, since a
+ * volume may be no larger than the quota. Free space is no bound, since it shows no sizeLimit.
  */
 export function keptLogBytesMax(quotaBytes: number, storeBytes: number): number {
-  const leftBytes = Math.max(quotaBytes - storeBytes, KEPT_LOG_QUOTA_FRACTION * quotaBytes);
+  const leftBytes = Math.max((quotaBytes - storeBytes) / 2, KEPT_LOG_QUOTA_FRACTION * quotaBytes);
   return Math.min(KEPT_LOG_BYTES_MAX, quotaBytes < 0 ? Infinity : leftBytes);
 }
 
