@@ -28,7 +28,7 @@ const USES: Readonly<Record<MemoryUse, Row>> = {
     'responses that clients have not read',
     'large ones wait, and stalled clients lose theirs',
   ],
-  archive: ['log that is not archived yet', 'the archive gets a gap'],
+  archive: ['log that is not archived yet', 'it is read from the Raft log on disk'],
   upload: ['an upload of the archive', 'the upload waits'],
   audit: ['audit lines that are not yet written', 'further ones are dropped'],
   garbage: ['buffers that await collection', 'they are collected'],
