@@ -20,8 +20,8 @@ RUN npm ci --ignore-scripts
 COPY lib/base/limits.ts lib/base/message-of.ts ./lib/base/
 COPY lib/process/limits.ts lib/process/output.ts ./lib/process/
 COPY scripts/build-addon.ts ./scripts/
-COPY scripts/image/addon.ts scripts/image/addon-plan.ts scripts/image/debian-packages.ts scripts/image/image-config.ts \
-  ./scripts/image/
+COPY scripts/image/addon.ts scripts/image/addon-plan.ts scripts/image/addon-sources.ts scripts/image/debian-packages.ts \
+  scripts/image/image-config.ts ./scripts/image/
 RUN node scripts/build-addon.ts
 COPY . .
 RUN npm run build && node dist/scripts/build-image.js --node /usr/local/bin/node --rootfs /rootfs

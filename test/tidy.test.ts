@@ -108,7 +108,9 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     values: [...lib('base proto process'), 'client', ...server('node rpc embed')],
     types: server('member'),
   },
-  'server/cli': { values: [...lib('base process'), ...server('config log host member proxy')] },
+  'server/cli': {
+    values: [...lib('base process'), ...server('config log storage host member proxy')],
+  },
   // The types of its API, and the arithmetic of intervals.
   console: { values: ['lib/base', ...server('console')] },
   ctl: {

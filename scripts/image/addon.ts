@@ -13,6 +13,7 @@ import {
   renameSync,
   writeFileSync,
 } from 'node:fs';
+import { availableParallelism, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { printErrorLine } from '../../lib/process/output.ts';
 import {
@@ -24,6 +25,7 @@ import {
   planAddon,
   ZSTD_FOLDER,
 } from './addon-plan.ts';
+import { bindingSources, librarySources, type Sources } from './addon-sources.ts';
 import { fetchDebianPackages } from './debian-packages.ts';
 import { type Architecture, NODE_ARCHITECTURES, parseArchitecture } from './image-config.ts';
 
@@ -39,6 +41,9 @@ export interface AddonOptions {
 
 /** The output of the target in binding.gyp. */
 export const PRODUCT = 'build/Release/leveldown.node';
+
+/** The memory that one compiler needs for a unit of addon-sources.ts. */
+const COMPILER_BYTES = 2 * 2 ** 30;
 
 /** Returns the addon's path, compiling it if needed. */
 export function ensureAddon(options: AddonOptions): string {
@@ -60,23 +65,21 @@ export function ensureAddon(options: AddonOptions): string {
 }
 
 /**
- * Builds in a folder keyed by all inputs except the compiler, so that interrupted builds resume and
- * finished ones are reused.
+ * Builds in a folder that is named after RocksDB's build files, so that an interrupted build
+ * resumes, a finished one is reused, and a change of the binding compiles only the binding.
  */
 export function compile(
   source: string,
   { cache, architecture, march }: Omit<AddonOptions, 'root'>,
 ): string {
-  const texts = BUILD_FILES.map((file) => ({
-    file,
-    text: adaptBuildFile(readFileSync(join(source, file), 'utf8'), architecture, march),
-  }));
-  const { version }: { readonly version: string } = JSON.parse(
-    readFileSync(join(source, 'package.json'), 'utf8'),
-  );
-  const key = createHash('sha256').update(JSON.stringify(texts)).digest('hex').slice(0, 8);
-  const folder = join(cache, `addon-${architecture}-${version}-${key}`);
-  const product = join(folder, PRODUCT);
+  const read = (file: string): string => readFileSync(join(source, file), 'utf8');
+  const adapted = (file: string): string => adaptBuildFile(read(file), architecture, march);
+  const [bindingFile, libraryFile] = BUILD_FILES;
+  const library = librarySources(adapted(libraryFile));
+  const binding = bindingSources(adapted(bindingFile), read('binding.cc'));
+  const { version }: { readonly version: string } = JSON.parse(read('package.json'));
+  const folder = join(cache, `addon-${architecture}-${version}-${digest(library)}`);
+  const product = join(folder, `${digest(binding)}.node`);
   if (existsSync(product)) return product;
   const variables = compilerVariables(architecture, parseArchitecture(process.arch), process.env);
   needCompiler(variables['CXX'], architecture);
@@ -85,7 +88,11 @@ export function compile(
     if (part !== 'deps' && !/\.(?:cc|h)$|^package\.json$/.test(part)) continue;
     cpSync(join(source, part), join(folder, part), { recursive: true, preserveTimestamps: true });
   }
-  for (const { file, text } of texts) writeFileSync(join(folder, file), text);
+  for (const [file, text] of Object.entries({ ...library, ...binding })) {
+    const path = join(folder, file);
+    // An unchanged file keeps its timestamp, so that make does not compile it again.
+    if (!existsSync(path) || readFileSync(path, 'utf8') !== text) writeFileSync(path, text);
+  }
   bringZstd(join(folder, ZSTD_FOLDER), architecture, cache);
   printErrorLine(`compiling ${ADDON_PACKAGE} ${version} for ${architecture} in ${folder}`);
   execFileSync(process.execPath, [nodeGyp(), 'configure', 'build', ...flags(architecture)], {
@@ -93,18 +100,24 @@ export function compile(
     env: { ...process.env, ...variables },
     stdio: ['ignore', 2, 2],
   });
+  copyFileSync(join(folder, PRODUCT), `${product}.new`);
+  renameSync(`${product}.new`, product);
   return product;
+}
+
+function digest(sources: Sources): string {
+  return createHash('sha256').update(JSON.stringify(sources)).digest('hex').slice(0, 8);
 }
 
 /** The headers and the library: this machine's own, else Debian's for the architecture. */
 function bringZstd(target: string, architecture: Architecture, cache: string): void {
-  // On x86-64, a distribution's static library is not position-independent, as an addon must be.
-  const names = architecture === 'amd64' ? ['libzstd.so.1'] : ['libzstd.a', 'libzstd.so'];
+  // The static library comes first, because only its symbols can be hidden.
+  const names = ['libzstd.a', 'libzstd.so'];
   if (architecture === parseArchitecture(process.arch) && copyZstd(['/'], names, target)) return;
   if (!existsSync('/usr/bin/apt-get')) {
     throw new Error('zstd.h and its library are missing: install libzstd-devel, or zstd-dev');
   }
-  const packages = fetchDebianPackages(['libzstd-dev', 'libzstd1'], architecture, cache);
+  const packages = fetchDebianPackages(['libzstd-dev'], architecture, cache);
   const roots = packages.map(({ root }) => root);
   if (!copyZstd(roots, names, target)) throw new Error("Debian's zstd lacks a header or library");
 }
@@ -143,9 +156,11 @@ function flags(architecture: Architecture): readonly string[] {
   // Headers that came with Node; node-gyp loads them from nodejs.org otherwise. They are the same
   // for every architecture.
   const hasHeaders = existsSync(join(prefix, 'include/node/node_api.h'));
+  const memory = Math.min(totalmem(), process.constrainedMemory() || totalmem());
+  const jobs = Math.max(1, Math.min(availableParallelism(), Math.floor(memory / COMPILER_BYTES)));
   return [
     `--arch=${NODE_ARCHITECTURES[architecture]}`,
-    `--jobs=${process.env['JOBS'] ?? 'max'}`,
+    `--jobs=${process.env['JOBS'] ?? jobs}`,
     ...(hasHeaders ? [`--nodedir=${prefix}`] : []),
   ];
 }

@@ -29,7 +29,7 @@ export interface LayerOptions {
   readonly portableAddon?: string | undefined;
 }
 
-/** Where server/member/boot/store-addon.ts looks for it. */
+/** Where server/storage/store-addon.ts looks for it. */
 const PORTABLE_ADDON = `${APP_ROOT}/node_modules/${ADDON_PACKAGE}/portable/${PRODUCT}`;
 
 /** The libraries that Node and the store's addon link against, and the CA certificates. */
@@ -37,7 +37,7 @@ const PACKAGES = ['base-files', 'libc6', 'libgcc-s1', 'libstdc++6', 'ca-certific
 
 /** Keeps libraries and licences, but not character sets, documentation or debugging aids. */
 const WANTED =
-  /^\/usr\/lib(?:64)?\/(?:[a-z0-9_]+-linux-gnu\/)?(?:ld-linux[^/]*|lib(?:c|m|dl|pthread|rt|resolv|nss_files|nss_dns|gcc_s|stdc\+\+|zstd)\.so\.[0-9.]+)$|^\/(?:usr\/lib|etc)\/os-release$|^\/etc\/debian_version$|^\/usr\/share\/doc\/[^/]+\/copyright$/;
+  /^\/usr\/lib(?:64)?\/(?:[a-z0-9_]+-linux-gnu\/)?(?:ld-linux[^/]*|lib(?:c|m|dl|pthread|rt|resolv|nss_files|nss_dns|gcc_s|stdc\+\+)\.so\.[0-9.]+)$|^\/(?:usr\/lib|etc)\/os-release$|^\/etc\/debian_version$|^\/usr\/share\/doc\/[^/]+\/copyright$/;
 
 const CERTIFICATES = 'usr/share/ca-certificates/mozilla';
 
@@ -74,7 +74,7 @@ export function imageLayers(options: LayerOptions): readonly Layer[] {
       ? []
       : [{ kind: 'copy', path: PORTABLE_ADDON, mode: 0o644, source: portableAddon }];
   return [
-    debianLayer(architecture, cache, portable.length > 0 ? [...PACKAGES, 'libzstd1'] : PACKAGES),
+    debianLayer(architecture, cache),
     {
       name: 'Node.js',
       entries: [{ kind: 'copy', path: '/usr/local/bin/node', mode: 0o755, source: node }],
@@ -100,13 +100,9 @@ function checkAppImports(app: readonly Entry[], packages: readonly Entry[]): voi
 }
 
 /** The base layer: standard shared libraries and a non-root user, without a shell. */
-export function debianLayer(
-  architecture: Architecture,
-  cache: string,
-  names: readonly string[] = PACKAGES,
-): Layer {
-  const packages = fetchDebianPackages(names, architecture, cache);
-  return { name: `Debian: ${names.join(', ')}`, entries: baseEntries(packages) };
+export function debianLayer(architecture: Architecture, cache: string): Layer {
+  const packages = fetchDebianPackages(PACKAGES, architecture, cache);
+  return { name: `Debian: ${PACKAGES.join(', ')}`, entries: baseEntries(packages) };
 }
 
 function baseEntries(packages: readonly DebianPackage[]): readonly Entry[] {

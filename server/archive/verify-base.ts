@@ -7,8 +7,8 @@ import { memoryBudgetOf } from '../../lib/base/memory-budget.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import { openBucket } from '../../lib/bucket/open-bucket.ts';
 import { keepToBudget } from '../../lib/process/memory-tuning.ts';
+import { withStoreAddon } from '../storage/store-addon.ts';
 import { VERIFY_FLUSH_BYTES, VERIFY_GARBAGE_BYTES } from './limits.ts';
-import { withRestoredBase } from './restore-base.ts';
 import { noVerdict, type Verdict, verifyFromBase } from './verify-archive.ts';
 
 export type { Verdict };
@@ -42,6 +42,7 @@ function keepSmall(sharedBytes: number): void {
 async function verify(order: VerifyOrder): Promise<Verdict> {
   const { url, store, identityFiles = [], name, directory } = order;
   try {
+    const { withRestoredBase } = await withStoreAddon(() => import('./restore-base.ts'));
     const bucket = withEncryption(await openBucket(url, store), await readKeys({ identityFiles }));
     return await verifyFromBase(
       { bucket, withBase: (found, use) => withRestoredBase({ bucket, directory }, found, use) },

@@ -3,7 +3,7 @@ import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { withSelfSigned } from '../host/auto-tls.ts';
-import { withStoreAddon } from '../member/boot/store-addon.ts';
+import { withStoreAddon } from '../storage/store-addon.ts';
 import { checkListeners } from '../member/sockets/check-listeners.ts';
 import { EmbeddedMember, type EmbeddedOptions } from './embedded-member.ts';
 import { configOf, type ServerFlags } from './flag-config.ts';

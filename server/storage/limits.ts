@@ -79,3 +79,6 @@ export const COPY_FREE_DISK_FRACTION: number = RESERVE_DISK_PART / 8;
  * records too, and which the receiver would write a second time as tables.
  */
 export const LINKED_STORE_BYTES_MIN: number = 128 * 1024 * 1024;
+
+/** Bytes to read from /proc/cpuinfo: enough for the first of possibly hundreds of processors. */
+export const CPU_INFO_BYTES: number = 8 * 1024;

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { RELEASE } from '../../lib/base/release.ts';
 import { parseFlags } from '../../operator/cli/flags.ts';
 import { versionText } from '../../server/config/usage.ts';
-import { loadProblem, processorProblem } from '../../server/member/boot/store-addon.ts';
+import { loadProblem, processorProblem } from '../../server/storage/store-addon.ts';
 
 it('is that of the package, beside the version of etcd', () => {
   const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));

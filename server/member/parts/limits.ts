@@ -133,9 +133,6 @@ export const WATCH_HEAP_RATIO = 0.5;
 export const PEER_URLS_MAX = 64;
 export const PEER_URL_LENGTH_MAX = 1024;
 
-/** Bytes to read from /proc/cpuinfo: enough for the first of possibly hundreds of processors. */
-export const CPU_INFO_BYTES: number = 8 * 1024;
-
 /** How often to check whether the log has overtaken a received snapshot. */
 export const RECEIVED_LOOK_MS = 10_000;
 

@@ -94,7 +94,25 @@ declare module '@nxtedition/rocksdb/binding.js' {
     batch_write(db: External, batch: External, options: { sync: boolean } | undefined): void;
   }
 
-  const binding: Binding;
+  /** Our own builds, with the calls of `ColumnCalls` in prebuilt-calls.ts. */
+  export interface OwnBinding extends Binding {
+    column_compact(
+      db: External,
+      column: External,
+      isWhole: boolean,
+      canceled: Buffer,
+      callback: Callback<void>,
+    ): void;
+    column_flush(db: External, column: External, callback: Callback<void>): void;
+    column_set_options(
+      db: External,
+      column: External,
+      text: string,
+      callback: Callback<void>,
+    ): void;
+  }
+
+  const binding: Binding | OwnBinding;
   // biome-ignore lint/style/noDefaultExport: what importing a CommonJS module gives.
   export default binding;
 }

@@ -287,10 +287,12 @@ export class Generation {
       ['flushes', 'compactions'].every(
         (jobs) => native.db_get_property(this.#db, `rocksdb.num-running-${jobs}`) === '0',
       );
-    await this.#track(compactRange(this.handle, either, isIdle)).catch((error: unknown) => {
-      this.noteFailure(error);
-      throw error;
-    });
+    await this.#track(compactRange(this.#db, this.#columns, either, isIdle)).catch(
+      (error: unknown) => {
+        this.noteFailure(error);
+        throw error;
+      },
+    );
   }
 
   /** Frees the space of files that RocksDB has deleted, without waiting for the next poll. */
@@ -302,7 +304,7 @@ export class Generation {
     if (this.#closing !== undefined || !canCompact()) return Promise.resolve();
     // The call fails if the options cannot be saved, but RocksDB applies them anyway.
     this.#limiting ??= this.#track(
-      setOptions(this.handle, stepOptionsOf(this.flushBytes, this.stepBytes)),
+      setOptions(this.#db, this.#columns, stepOptionsOf(this.flushBytes, this.stepBytes)),
     ).catch(() => undefined);
     return this.#limiting;
   }

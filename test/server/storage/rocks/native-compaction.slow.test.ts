@@ -1,14 +1,12 @@
-// Goal: the offsets that native-compaction.ts uses are those of the installed binding. Method: the
+// Goal: the offsets that prebuilt-calls.ts uses are those of the installed binding. Method: the
 // C++ compiler prints them from the package's own headers and source. A failure means that the
 // addon would be called with a wrong layout: take its build off the list, or correct the layout.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import {
-  canCompact,
-  LAYOUT,
-} from '../../../../server/storage/rocks/generations/native-compaction.ts';
+import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
+import { LAYOUT } from '../../../../server/storage/rocks/generations/prebuilt-calls.ts';
 import { ROOT } from '../../../support/paths.ts';
 import { temporaryDirectory } from './temporary-store.ts';
 

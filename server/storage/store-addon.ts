@@ -1,14 +1,16 @@
 // Loads code that needs RocksDB's native addon: chooses a binary that the machine can run, or
 // explains why there is none.
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { constants } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../../lib/base/message-of.ts';
-import { CPU_INFO_BYTES } from '../parts/limits.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { CPU_INFO_BYTES } from './limits.ts';
 
 const PACKAGE = '@nxtedition/rocksdb';
 /** The prebuilt binary is compiled for AMD's first Zen. These are in Intel's Haswell too. */
 const NEEDED_FLAGS = ['avx2', 'bmi1', 'bmi2', 'fma', 'f16c', 'movbe'];
+const OTHER_RUNTIMES = ['bun', 'deno', 'electron'];
 
 /** `load` imports the modules. Rejects with the cause and the command that builds the addon. */
 export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
@@ -22,11 +24,29 @@ export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
     process.env[`${PACKAGE.toUpperCase()}_PREBUILD`] = portable;
   }
   try {
+    bindOwnSymbols();
     return await load();
   } catch (cause) {
     const problem = loadProblem(messageOf(cause), `${process.platform}-${process.arch}`);
     throw problem === undefined ? cause : withRemedy(problem, cause);
   }
+}
+
+/**
+ * Opens the addon so that it prefers its own symbols to those of Node.js, whose zstd of another
+ * version would replace half of the addon's. The package's loader then finds the library open.
+ */
+function bindOwnSymbols(): void {
+  const { RTLD_LAZY, RTLD_DEEPBIND } = constants.dlopen;
+  const root = folderOf(PACKAGE);
+  if (root === undefined || RTLD_DEEPBIND === undefined || !('zstd' in process.versions)) return;
+  // The flag also makes the addon prefer the C library's `free`, which must not get memory of
+  // another allocator: that of another runtime, or one that is preloaded.
+  if (OTHER_RUNTIMES.some((name) => name in process.versions)) return;
+  if (process.env['LD_PRELOAD'] || statSync('/etc/ld.so.preload', { throwIfNoEntry: false })?.size)
+    return;
+  const path: string = createRequire(join(root, 'binding.js'))('node-gyp-build').path(root);
+  process.dlopen({ exports: {} }, path, RTLD_LAZY | RTLD_DEEPBIND);
 }
 
 /** Checks the text of /proc/cpuinfo. Returns undefined if the processor is supported or unknown. */
