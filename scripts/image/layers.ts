@@ -39,6 +39,12 @@ const PACKAGES = ['base-files', 'libc6', 'libgcc-s1', 'libstdc++6', 'ca-certific
 const WANTED =
   /^\/usr\/lib(?:64)?\/(?:[a-z0-9_]+-linux-gnu\/)?(?:ld-linux[^/]*|lib(?:c|m|dl|pthread|rt|resolv|nss_files|nss_dns|gcc_s|stdc\+\+)\.so\.[0-9.]+)$|^\/(?:usr\/lib|etc)\/os-release$|^\/etc\/debian_version$|^\/usr\/share\/doc\/[^/]+\/copyright$/;
 
+/**
+ * Our data directory, that of etcd's guides, and that of Testcontainers for Go. The image's user
+ * cannot create them, and a new volume takes its owner from the image.
+ */
+const DATA_DIRECTORIES = ['/var/lib/etcd', '/etcd-data', '/data.etcd'];
+
 const CERTIFICATES = 'usr/share/ca-certificates/mozilla';
 
 /** Programs on the PATH and the module each of them starts. */
@@ -146,7 +152,9 @@ function userEntries(): readonly Entry[] {
     { kind: 'directory', path: '/tmp', mode: 0o1777 },
     // Mount points, which runtimes cannot create on a read-only root.
     ...['/proc', '/sys', '/dev'].map((path) => ({ kind: 'directory' as const, path, mode: 0o755 })),
-    { kind: 'directory', path: '/var/lib/etcd', mode: 0o700, owner: USER_ID },
+    ...DATA_DIRECTORIES.map(
+      (path): Entry => ({ kind: 'directory', path, mode: 0o700, owner: USER_ID }),
+    ),
   ];
 }
 

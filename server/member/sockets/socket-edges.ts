@@ -244,6 +244,7 @@ class MemberSockets {
 /** Logs the readiness lines that operators and scripts wait for. */
 function announce(open: readonly Listeners[], logger: Logger): void {
   logger.info('ready to serve client requests');
+  logger.info('grpc service status changed', { service: '', status: 'SERVING' });
   for (const url of open.flatMap(({ urls }) => urls)) {
     const secure = url.startsWith('https') || url.startsWith('unixs');
     logger.info(`serving client traffic ${secure ? 'securely' : 'insecurely'}`, {
