@@ -1,17 +1,13 @@
 // Goal: a member that may not read a TLS file says how to fix that. Method: a process without
 // root's power over files. A failure leaves a kubeadm user with a bare "permission denied".
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { PROGRAMS } from '../../support/programs.ts';
+import { CAN_RUN_UNPRIVILEGED, runUnprivileged } from '../../support/unprivileged.ts';
 
-const DROP = '-dac_override,-dac_read_search';
-const [PROGRAM, ...PREFIX] =
-  process.getuid?.() === 0 ? ['setpriv', `--bounding-set=${DROP}`, `--inh-caps=${DROP}`] : ['env'];
-
-it.skipIf(spawnSync(PROGRAM, [...PREFIX, 'true']).status !== 0).each([
+it.runIf(CAN_RUN_UNPRIVILEGED).each([
   ['https', 'peer.key', true],
   ['https', 'closed/peer.key', true],
   ['http', 'peer.key', true],
@@ -29,8 +25,7 @@ it.skipIf(spawnSync(PROGRAM, [...PREFIX, 'true']).status !== 0).each([
     '--peer-cert-file=peer.crt',
     `--peer-key-file=${key}`,
   ];
-  const args = [...PREFIX, process.execPath, PROGRAMS.etcd, ...flags];
-  const { status, stderr } = spawnSync(PROGRAM, args, { cwd, encoding: 'utf8' });
+  const { status, stderr } = runUnprivileged([process.execPath, PROGRAMS.etcd, ...flags], cwd);
   expect(status).toBe(1);
   expect(stderr).toContain(`${key}: ${isAdvised ? 'permission denied' : 'no such file'}`);
   expect(/runs as user \d+: .*chown.*runAsUser/.test(stderr)).toBe(isAdvised);
