@@ -66,6 +66,17 @@ export function checkLogFiles({ log, audit, dataDir }: ServerConfig): void {
   }
 }
 
+/** Throws if a file stands where the data directory or the WAL directory would be created. */
+export function checkDirectories({ dataDir, walDir }: ServerConfig): void {
+  for (const path of [dataDir, walDir].filter((each) => each !== '')) {
+    let place = resolve(path);
+    while (!existsSync(place)) place = dirname(place);
+    if (!statSync(place).isDirectory()) {
+      throw new Error(`cannot create the directory "${path}": ${place} is not a directory`);
+    }
+  }
+}
+
 /** Otherwise the member may run as another user, with other permissions. */
 function isOwn(dataDir: string): boolean {
   return existsSync(dataDir) && statSync(dataDir).uid === process.getuid?.();

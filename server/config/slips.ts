@@ -31,11 +31,19 @@ const ENCRYPTION_FLAGS = [
 
 const ABOUT_ENCRYPTION = /rec[ei]+p|encrypt|(?:^|[-_.])age(?:[-_.]|$)/i;
 
+/** Syntax that only a shell interprets. systemd, Docker and YAML leave it in the value. */
+const SHELL_SYNTAX: readonly (readonly [pattern: RegExp, advice: string])[] = [
+  [/\s#/, 'includes a comment; put it on a line of its own'],
+  [/^~/, 'begins with a ~ that is not expanded; write the full path'],
+  [/\$[{(A-Za-z_]/, 'includes a variable that is not expanded; write its value'],
+];
+
 /** Returns the values to use in place of the given ones. */
 export function correctSlips(given: GivenSettings, notes: LogNote[]): Map<string, FlagValue> {
   const corrected = new Map<string, FlagValue>();
   for (const name of given.empty) noteEmpty(flagOf(name), given, notes);
   for (const [name, value] of given.values) {
+    if (typeof value === 'string') noteShellSyntax(flagOf(name), value, given, notes);
     if (typeof value !== 'number' || value <= 0) continue;
     const setting = given.show(name);
     if (name.endsWith('-bytes') && value < SIZE_BYTES_LOW) {
@@ -56,6 +64,20 @@ export function correctSlips(given: GivenSettings, notes: LogNote[]): Map<string
     notes.push(warnNote('the configuration file replaces these settings', { ignored: replaced }));
   }
   return corrected;
+}
+
+/** The name counts as a path, because the default data directory is named after it. */
+function noteShellSyntax(
+  { name, kind }: Flag,
+  value: string,
+  given: GivenSettings,
+  notes: LogNote[],
+): void {
+  if (kind !== 'path' && name !== 'name') return;
+  const advice = SHELL_SYNTAX.find(([pattern]) => pattern.test(value))?.[1];
+  if (advice === undefined) return;
+  const setting = given.show(name);
+  notes.push(warnNote(`${setting} is ${JSON.stringify(value)}, which ${advice}`, { setting }));
 }
 
 /** An empty value needs no word where it is the default and protects nothing. */

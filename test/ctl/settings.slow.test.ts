@@ -40,6 +40,17 @@ describe('check-config', () => {
   });
 
   it.each([
+    ['/data # on the SSD', 'warning: ETCD_DATA_DIR .* includes a comment'],
+    ['~/data', 'warning: ETCD_DATA_DIR .* begins with a ~'],
+    [`$\{HOME}/data`, 'warning: ETCD_DATA_DIR .* includes a variable'],
+    ['etcd.env/data', 'refused: .*etcd.env is not a directory'],
+  ])('fails on the data directory %s', async (value, finding) => {
+    writeFileSync(join(utl.directory, 'etcd.env'), `ETCD_NAME=a\nETCD_DATA_DIR=${value}\n`);
+    const { status, stdout } = await utl.run(['check-config', '--environment-file=etcd.env']);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(finding)]);
+  });
+
+  it.each([
     [['--archive-url=file:///a', '--archive-require-encryption'], 'needs --archive-age-recipient'],
     [['--archive-url=file:///a', '--archive-age-recipients-file=lost.txt'], 'lost.txt'],
     [['--snapshot-cuont=1'], 'snapshot-cuont'],
