@@ -27,12 +27,13 @@ import {
 } from '../../server/storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths, inspectDataDir } from '../../server/storage/data-dir.ts';
 import { readReplacement } from '../../server/storage/disk-records.ts';
+import { filesOfRoot, ownerProblem } from '../../server/storage/file-owners.ts';
 import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { SnapDirectory } from '../../server/storage/snap/snap-directory.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
 import { parseImage } from '../../server/v2/image-reader.ts';
 import { V2Store } from '../../server/v2/store.ts';
-import { checkAddresses, checkLogFiles, checkPorts } from './start-checks.ts';
+import { checkAddresses, checkDirectories, checkLogFiles, checkPorts } from './start-checks.ts';
 
 export interface Finding {
   readonly kind: 'refused' | 'change' | 'warning' | 'info';
@@ -40,14 +41,29 @@ export interface Finding {
 }
 
 export async function dryRun(config: ServerConfig): Promise<readonly Finding[]> {
-  return [...(await inspectSettings(config)), ...(await orRefusal(() => inspectDirectory(config)))];
+  return [
+    ...(await inspectSettings(config)),
+    ...(await orRefusal(() => inspectOwners(config))),
+    ...(await orRefusal(() => inspectDirectory(config))),
+  ];
+}
+
+function inspectOwners({ dataDir, walDir }: ServerConfig): readonly Finding[] {
+  const paths = dataPaths(dataDir, walDir);
+  const denial = ownerProblem(paths);
+  if (denial !== undefined) return [{ kind: 'warning', text: denial }];
+  const path = filesOfRoot(dataDir).find((each) => each.startsWith(paths.member));
+  if (path === undefined) return [];
+  const { uid, gid } = statSync(dataDir);
+  const text = `${path} belongs to root: a member that runs as user ${uid} needs chown -R ${uid}:${gid} on ${dataDir}`;
+  return [{ kind: 'warning', text }];
 }
 
 /** Checks the settings and the files that they name, with the code that a start uses. */
 export async function inspectSettings(config: ServerConfig): Promise<readonly Finding[]> {
   const { archive, audit, authToken, authTokenTtlSeconds, clientTls, peerTls } = config;
   const checks: (() => readonly string[] | Promise<readonly string[]>)[] = [
-    ...[checkPorts, checkLogFiles, checkFirstStart].map((check) => async () => {
+    ...[checkPorts, checkDirectories, checkLogFiles, checkFirstStart].map((check) => async () => {
       await check(config);
       return [];
     }),

@@ -11,6 +11,7 @@ import { compareMinorVersions, SERVER_VERSION } from '../../lib/base/version.ts'
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { markStorage } from '../../server/cluster/storage-version.ts';
+import { returnToOwner } from '../../server/storage/file-owners.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { recordFormat } from '../../server/storage/rocks/opening/store-format.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
@@ -126,6 +127,7 @@ async function withStore(
     await use(store);
   } finally {
     await store.close();
+    returnToOwner(directory);
   }
 }
 

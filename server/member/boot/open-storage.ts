@@ -11,11 +11,19 @@ import { isFullDisk, messageOf } from '../../../lib/base/message-of.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
-import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
+import {
+  DataDirError,
+  type DataPaths,
+  dataPaths,
+  inspectDataDir,
+  makeDataDir,
+} from '../../storage/data-dir.ts';
+import { ownerProblem } from '../../storage/file-owners.ts';
+import { hasCode } from '../../../lib/process/files.ts';
 import { dataSpace, scratchBytes, segmentBytesOn } from '../../storage/disk-room.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
-import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
+import { damageOf, lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
 import {
   hasStore,
   holdsWrites,
@@ -148,13 +156,20 @@ export async function openStorage(given: StorageOptions): Promise<OpenStorage> {
   }
 }
 
-function textOf(cause: unknown, { member, rocks, bbolt }: DataPaths): string {
+/** The advice to replace the member needs proof of damage, since following it destroys data. */
+function textOf(cause: unknown, paths: DataPaths): string {
+  const { member, rocks, bbolt } = paths;
   const message = messageOf(cause);
-  if (isFullDisk(cause)) return message;
+  const failure = cause instanceof StoreOpenError ? cause.failure : undefined;
+  if (isFullDisk(cause) || cause instanceof DataDirError) return message;
+  // A file that may not be read can look like a missing one.
+  const denial = ownerProblem(paths);
+  if (denial !== undefined) return `${message}; ${denial}`;
   const isDamage =
     cause instanceof WalError ||
     cause instanceof PositionError ||
-    (cause instanceof StoreOpenError && cause.failure !== 'locked');
+    failure === 'unfitting' ||
+    (failure === 'unreadable' && damageOf(cause) !== undefined);
   if (!isDamage) return message;
   const isOfStore = !(cause instanceof WalError) && hasDatabase(member) && existsSync(rocks);
   const other = isOfStore ? `move ${rocks} away to start from the database ${bbolt}, or ` : '';
@@ -178,13 +193,16 @@ async function judge(
   } catch (error) {
     // Concurrent writes by another process can look like damage.
     if (await isStoreLocked(rocks)) throw lockedError(dataDir);
-    if (forceNewCluster === undefined || !(await hasData())) throw error;
+    const mayBeIntact =
+      hasCode(error, 'EMFILE', 'ENFILE', 'ENOMEM') || ownerProblem(paths) !== undefined;
+    if (forceNewCluster === undefined || mayBeIntact || !(await hasData())) throw error;
     logger.warn('the write-ahead log is damaged and not used', { path: wal, error });
   }
   if (!(await hasData())) return { kind: 'nothing', cluster: await foundCluster() };
   if (forceNewCluster !== undefined) return { kind: 'storeOnly' };
   throw new StartError(
-    `the write-ahead log in ${wal} is missing, but ${member} has data: put the log back, start once ` +
+    `the write-ahead log in ${wal} is missing, but ${member} has data: put the log back ` +
+      '(check --wal-dir and its mount), start once ' +
       `with --force-new-cluster to continue without it, or ${REPAIR}`,
   );
 }
