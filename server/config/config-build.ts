@@ -23,7 +23,7 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
   const urls = buildUrls(sources);
   const timing = buildTiming(values, notes);
   const features = readFeatures(values, notes);
-  const autoCompaction = readAutoCompaction(values);
+  const autoCompaction = readAutoCompaction(values, notes);
   const name = values.text('name');
   if (name === DEFAULT_NAME) {
     notes.push(
@@ -75,13 +75,11 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
 /** Throws for unsupported flags and warns about flags that have no effect. */
 function refuseUnsupported(values: FlagValues, notes: LogNote[]): void {
   if (values.text('discovery-fallback') === 'proxy') {
-    throw new ConfigError(
-      'v2 proxy is deprecated, and --discovery-fallback can\'t be configured as "proxy"',
-    );
+    notes.push(warnNote('--discovery-fallback=proxy was removed from etcd and has no effect'));
   }
   const given = values.givenNames();
-  if (values.isOn('enable-v2') && [...given].includes('v2-deprecation')) {
-    const stage = values.text('v2-deprecation');
+  const stage = values.text('v2-deprecation');
+  if (values.isOn('enable-v2') && values.isGiven('v2-deprecation') && stage !== 'not-yet') {
     throw new ConfigError(`--enable-v2 and --v2-deprecation=${stage} are mutually exclusive`);
   }
   for (const name of given) {
@@ -292,27 +290,30 @@ function readFeatures(values: FlagValues, notes: LogNote[]): FeatureGates {
   return parsed.gates;
 }
 
-function readAutoCompaction(values: FlagValues): AutoCompaction {
-  const mode = values.text('auto-compaction-mode');
-  if (mode === '') throw new ConfigError('undefined auto-compaction-mode');
+function readAutoCompaction(values: FlagValues, notes: LogNote[]): AutoCompaction {
+  const mode = values.text('auto-compaction-mode') || 'periodic';
   if (mode !== 'periodic' && mode !== 'revision') {
     throw new ConfigError(`unknown auto-compaction-mode "${mode}"`);
   }
   const text = values.text('auto-compaction-retention') || '0';
   const count = /^\+?\d+$/.test(text) ? Number(text) : undefined;
   if (count === 0) return { kind: 'off' };
-  if (mode === 'revision') {
-    if (count === undefined) {
-      throw new ConfigError(`error parsing CompactionRetention: "${text}" is not a count`);
-    }
-    return { kind: 'revision', retentionCount: count };
+  if (count !== undefined) {
+    return mode === 'revision'
+      ? { kind: 'revision', retentionCount: count }
+      : { kind: 'periodic', retentionMs: count * 3_600_000 };
   }
-  if (count !== undefined) return { kind: 'periodic', retentionMs: count * 3_600_000 };
   const retentionNs = parseRetention(text);
-  if (retentionNs < 0) {
-    throw new ConfigError(`error parsing CompactionRetention: "${text}" is negative`);
+  if (retentionNs === 0) return { kind: 'off' };
+  if (mode === 'periodic' && retentionNs > 0) {
+    return { kind: 'periodic', retentionMs: retentionNs / 1e6 };
   }
-  return retentionNs === 0 ? { kind: 'off' } : { kind: 'periodic', retentionMs: retentionNs / 1e6 };
+  // etcd: starts too, and takes the nanoseconds of a duration for a count that is never reached.
+  const problem = retentionNs < 0 ? 'is negative' : 'is not a number of revisions';
+  notes.push(
+    warnNote(`--auto-compaction-retention=${text} ${problem}, so automatic compaction is off`),
+  );
+  return { kind: 'off' };
 }
 
 function parseRetention(text: string): number {

@@ -108,6 +108,7 @@ function readKey(key: string, value: unknown, found: Found): void {
     throw new ConfigError(`cannot read ${JSON.stringify(value)} as the ${kind} ${key}`);
   }
   if (text === '') found.empty.add(flag.name);
+  if (text === '' && flag.options.choices?.includes('') === false) return;
   if (flag.kind === 'duration' && typeof value === 'number') found.unitless.add(flag.name);
   try {
     found.values.set(flag.name, parseGivenValue(flag, text));

@@ -93,10 +93,11 @@ function parseRotation(json: string): LogRotation {
   const count = (name: string): number => {
     const value = fields.get(name) ?? 0;
     if (!Number.isSafeInteger(value)) throw mismatch(name, value, 'int');
-    if (Number(value) < 0) {
+    if (Number(value) < 0 && name === 'maxsize') {
       throw new ConfigError(`invalid log rotation config: ${name} is negative`);
     }
-    return Number(value);
+    // etcd: a negative age or number of files means no limit, like 0.
+    return Math.max(Number(value), 0);
   };
   const isOn = (name: string): boolean => {
     const value = fields.get(name) ?? false;

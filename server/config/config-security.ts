@@ -32,14 +32,16 @@ export function buildSecurity(
 ): ConfigSecurity {
   const versions = [values.text('tls-min-version'), values.text('tls-max-version')] as const;
   const tls = parseTlsRange(...versions, values.list('cipher-suites'));
+  const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls, listenConsoleUrls } = urls;
+  const clientUrls = [listenClientUrls, listenClientHttpUrls, listenMetricsUrls, listenConsoleUrls];
   const clientTls = readClientTls(values);
   const peerTls = readPeerTls(values);
   const selfSignedCertValidityYears = values.count('self-signed-cert-validity');
   if (selfSignedCertValidityYears === 0 && (clientTls.auto || peerTls.auto)) {
     throw new ConfigError('selfSignedCertValidity is invalid,it should be greater than 0');
   }
-  checkTls(clientTls);
-  checkTls(peerTls);
+  checkTls(clientTls, clientUrls.flat().some(isSecure), notes);
+  checkTls(peerTls, peerTls.auto || peerTls.certFile + peerTls.keyFile !== '', notes);
   checkClientUrls(urls, clientTls, notes);
   checkPeerUrls(urls.listenPeerUrls, peerTls, notes);
   return {
@@ -96,25 +98,28 @@ function hasCertificate(tls: TlsConfig): boolean {
   return tls.certFile !== '' && tls.keyFile !== '';
 }
 
-function checkTls(tls: TlsConfig): void {
+/** etcd: settings that contradict each other are refused only if they are used. */
+function checkTls(tls: TlsConfig, isUsed: boolean, notes: LogNote[]): void {
+  const problem = tlsProblem(tls);
+  if (problem === undefined) return;
+  if (isUsed) throw new ConfigError(problem);
+  notes.push(warnNote(`TLS is not in use, and its settings are invalid: ${problem}`));
+}
+
+function tlsProblem(tls: TlsConfig): string | undefined {
   const { certFile, keyFile, clientCertFile, clientKeyFile } = tls;
   if ((certFile === '') !== (keyFile === '')) {
-    throw new ConfigError(
-      `KeyFile and CertFile must both be present[key: ${keyFile}, cert: ${certFile}]`,
-    );
+    return `KeyFile and CertFile must both be present[key: ${keyFile}, cert: ${certFile}]`;
   }
   if ((clientCertFile === '') !== (clientKeyFile === '')) {
-    throw new ConfigError(
-      `ClientKeyFile and ClientCertFile must both be present or both absent: key: ${clientKeyFile}, cert: ${clientCertFile}]`,
-    );
+    return `ClientKeyFile and ClientCertFile must both be present or both absent: key: ${clientKeyFile}, cert: ${clientCertFile}]`;
   }
   if (tls.allowedCommonNames.length > 0 && tls.allowedHostnames.length > 0) {
     const names = quoted(tls.allowedCommonNames);
     const hosts = quoted(tls.allowedHostnames);
-    throw new ConfigError(
-      `AllowedCNs and AllowedHostnames are mutually exclusive (cns=${names}, hostnames=${hosts})`,
-    );
+    return `AllowedCNs and AllowedHostnames are mutually exclusive (cns=${names}, hostnames=${hosts})`;
   }
+  return undefined;
 }
 
 /** A list as Go's %q prints it. */

@@ -366,7 +366,7 @@ const CLUSTERING: readonly FlagRow[] = [
     'discovery-fallback',
     'string',
     'exit',
-    "Behavior when discovery fails; only 'exit' is supported.",
+    'Accepted for compatibility; a member always exits when discovery fails.',
     { choices: ['exit', 'proxy'], fileKey: '' },
   ],
   ['discovery-srv', 'string', '', 'DNS domain whose SRV records list the initial members.'],
@@ -670,7 +670,7 @@ const FEATURES: readonly FlagRow[] = [
     {
       ignored:
         '--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.',
-      choices: ['write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'],
+      choices: ['not-yet', 'write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'],
       repeatsValue: true,
     },
   ],

@@ -238,7 +238,6 @@ describe('validation', () => {
       '--initial-advertise-peer-urls "http://:2380" must be "host:port" (unexpected empty host (http://:2380))',
     ],
     [['--auto-compaction-mode=never'], 'unknown auto-compaction-mode "never"'],
-    [['--auto-compaction-mode='], 'undefined auto-compaction-mode'],
     [
       ['--auto-compaction-retention=1d'],
       'error parsing CompactionRetention: time: unknown unit "d" in duration "1d"',
@@ -270,18 +269,18 @@ describe('validation', () => {
       ['--listen-metrics-urls=https://127.0.0.1:1'],
       'client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url https://127.0.0.1:1',
     ],
-    [['--cert-file=c'], 'KeyFile and CertFile must both be present[key: , cert: c]'],
     [
-      ['--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=b'],
+      ['--cert-file=c', '--listen-metrics-urls=https://127.0.0.1:1'],
+      'KeyFile and CertFile must both be present[key: , cert: c]',
+    ],
+    [['--peer-cert-file=c'], 'KeyFile and CertFile must both be present[key: , cert: c]'],
+    [
+      ['--peer-auto-tls', '--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=b'],
       'AllowedCNs and AllowedHostnames are mutually exclusive (cns=["a"], hostnames=["b"])',
     ],
     [
       ['--feature-gates=LeaseCheckpointPersist=true'],
       'enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint',
-    ],
-    [
-      ['--discovery-fallback=proxy'],
-      'v2 proxy is deprecated, and --discovery-fallback can\'t be configured as "proxy"',
     ],
     [
       ['--initial-cluster=a=http://1.1.1.1'],

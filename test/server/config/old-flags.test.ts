@@ -76,10 +76,30 @@ it.each([
   expect(load([flag]).warnings).toEqual([expect.stringContaining('was removed from etcd: ')]),
 );
 
-it('refuses --v2-deprecation=not-yet in the words of etcd', () => {
-  expect(load(['--v2-deprecation=not-yet']).outcome).toMatchObject({
-    stderr: expect.stringContaining('for flag -v2-deprecation: invalid value "not-yet"\n'),
-  });
+const OFF = { autoCompaction: { kind: 'off' } };
+
+it.each([
+  ['--v2-deprecation=not-yet --enable-v2', 'is deprecated', { enableV2: true }],
+  ['--discovery-fallback=proxy', 'has no effect', {}],
+  [
+    '--auto-compaction-mode= --auto-compaction-retention=1',
+    'is empty',
+    { autoCompaction: { kind: 'periodic', retentionMs: 3_600_000 } },
+  ],
+  ['--auto-compaction-mode=revision --auto-compaction-retention=5m', 'compaction is off', OFF],
+  ['--auto-compaction-retention=-1h', 'compaction is off', OFF],
+  ['--cert-file=c', 'TLS is not in use', {}],
+  ['--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b', 'TLS is not in use', {}],
+])('starts with %s, as etcd 3.5 does, and warns', (line, warning, settings) => {
+  const { config, warnings } = load(line.split(' '));
+  expect(config).toMatchObject(settings);
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it('takes an empty choice in a file for the default', () => {
+  const { config, warnings } = inFile("initial-cluster-state: ''");
+  expect(config.initialClusterState).toBe('new');
+  expect(warnings).toEqual([expect.stringContaining('leaves the default, new')]);
 });
 
 describe('the settings of', () => {
