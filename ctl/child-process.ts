@@ -1,4 +1,4 @@
-// Runs a user's command for `lock` and `watch`.
+// Runs a user's command for `lock` and `watch`, or etcdutl.
 
 /** A command's exit code, or the reason it has none, worded as in Go. */
 export type ChildEnd =
@@ -7,10 +7,12 @@ export type ChildEnd =
 
 /**
  * Runs a command with our output and extra variables. It gets no stdin, which we may be reading.
+ * The `forwarded` signals go to the command instead of ending this process.
  */
 export async function runChild(
   command: readonly string[],
   environment: Readonly<Record<string, string>>,
+  forwarded: readonly NodeJS.Signals[] = [],
 ): Promise<ChildEnd> {
   const { spawn } = await import('node:child_process');
   return await new Promise((resolve) => {
@@ -19,6 +21,7 @@ export async function runChild(
       stdio: ['ignore', 'inherit', 'inherit'],
       env: { ...process.env, ...environment },
     });
+    for (const signal of forwarded) process.on(signal, () => child.kill(signal));
     child.once('error', (error) => {
       resolve({ kind: 'failed', reason: startFailure(file, error) });
     });

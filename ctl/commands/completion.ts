@@ -1,10 +1,9 @@
-// Implements `etcdctl completion`. The scripts call etcdctl for candidates; see
+// Implements `completion`. The scripts call the program for candidates; see
 // lib/command-line/completions.ts.
 
 import type { Command } from '../../lib/command-line/command.ts';
 import { FILES_TOO } from '../../lib/command-line/completions.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
-import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 
 const BASH = `# bash completion for etcdctl
@@ -58,13 +57,23 @@ end
 complete -c etcdctl -f -a '(__etcdctl_complete)'
 `;
 
-export const completionCommand: Command = {
-  use: 'completion [bash|zsh|fish]',
-  short: 'Generates shell completion scripts',
-  long: 'Prints a script for the given shell. For the current session: source <(etcdctl completion bash)',
-  group: Group.utility,
-  commands: [script('bash', BASH), script('zsh', ZSH), script('fish', FISH)],
-};
+export function completionCommand(program: string): Command {
+  const scripts = Object.entries({ bash: BASH, zsh: ZSH, fish: FISH });
+  return {
+    use: 'completion [bash|zsh|fish]',
+    short: 'Generates shell completion scripts',
+    long: `Prints a script for the given shell. For the current session: source <(${program} completion bash)`,
+    sharedFlags: [
+      {
+        name: 'no-descriptions',
+        kind: 'bool',
+        initial: 'false',
+        usage: 'accepted for compatibility; no effect',
+      },
+    ],
+    commands: scripts.map(([shell, text]) => script(shell, text.replaceAll('etcdctl', program))),
+  };
+}
 
 function script(shell: string, text: string): Command {
   return {

@@ -7,13 +7,25 @@ import { writeError, writeOut } from '../../lib/process/output.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
 import { applyEnvironment, clientSettings, timeoutOf } from '../global-flags.ts';
+import { runEtcdutl } from './moved-to-etcdutl.ts';
 
 export const defragCommand: Command = {
   use: 'defrag',
   short: 'Defragments the databases of members',
   group: Group.cluster,
   sharedFlags: [CLUSTER_FLAG],
-  run,
+  flags: [
+    {
+      name: 'data-dir',
+      kind: 'text',
+      initial: '',
+      usage: 'run `etcdutl defrag` on this directory of a stopped member (deprecated)',
+    },
+  ],
+  run: (invocation) =>
+    invocation.flags.text('data-dir') === ''
+      ? run(invocation)
+      : runEtcdutl('defrag', invocation, ['data-dir']),
 };
 
 async function run(invocation: Invocation): Promise<void> {

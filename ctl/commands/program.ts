@@ -1,6 +1,7 @@
 // The commands of etcdctl. etcd: etcdctl/ctlv3/ctl.go.
 
 import type { Command } from '../../lib/command-line/command.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { GLOBAL_FLAGS } from '../global-flags.ts';
 import { alarmCommand } from './alarm.ts';
 import { authCommand } from './auth.ts';
@@ -60,7 +61,7 @@ export const ETCDCTL: Command = {
     roleCommand,
     makeMirrorCommand,
     checkCommand,
-    completionCommand,
+    { ...completionCommand('etcdctl'), group: Group.utility },
     optionsCommand,
     versionCommand('etcdctl'),
   ],

@@ -8,6 +8,8 @@ import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
 import { applyEnvironment, clientSettings, endpointsOf, timeoutOf } from '../global-flags.ts';
 import { listText } from '../print/go-text.ts';
+import { SNAPSHOT_RESTORE_FLAGS } from '../utl/restore-flag-specs.ts';
+import { runEtcdutl } from './moved-to-etcdutl.ts';
 
 export const snapshotCommand: Command = {
   use: 'snapshot <subcommand>',
@@ -21,22 +23,22 @@ export const snapshotCommand: Command = {
     },
     {
       use: 'status <filename>',
-      short: 'Moved to `etcdutl snapshot status`',
-      run: () => moved('status'),
+      short: 'Runs `etcdutl snapshot status` (deprecated)',
+      run: (invocation) => runEtcdutl('snapshot status', invocation, ['write-out']),
     },
     {
       use: 'restore <filename>',
-      short: 'Moved to `etcdutl snapshot restore`',
-      run: () => moved('restore'),
+      short: 'Runs `etcdutl snapshot restore` (deprecated)',
+      flags: SNAPSHOT_RESTORE_FLAGS,
+      run: (invocation) =>
+        runEtcdutl(
+          'snapshot restore',
+          invocation,
+          SNAPSHOT_RESTORE_FLAGS.map(({ name }) => name),
+        ),
     },
   ],
 };
-
-function moved(name: string): Promise<void> {
-  return Promise.reject(
-    new ExitError(Exit.badFeature, `snapshot ${name} is done by \`etcdutl snapshot ${name}\``),
-  );
-}
 
 async function save(invocation: Invocation): Promise<void> {
   const [path] = invocation.args;

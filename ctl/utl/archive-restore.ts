@@ -10,7 +10,8 @@ import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import { STORE_FLAGS, withBucketAt } from '../backup/bucket-flags.ts';
 import { decryptionKeys, IDENTITY_FLAG } from '../backup/key-flags.ts';
 import { ARCHIVE_FLAG, archiveUrl, momentOf, replayArchive } from './archive-replay.ts';
-import { placeFields, RESTORE_FLAGS, readRestoreFlags } from './restore-flags.ts';
+import { RESTORE_FLAGS } from './restore-flag-specs.ts';
+import { placeFields, readRestoreFlags } from './restore-flags.ts';
 import { restoreMade } from './snapshot-restore.ts';
 
 export const restoreCommand: Command = {

@@ -20,7 +20,8 @@ import { isWrappedFile, saveWithKeys, unwrapInto, withPlaintext } from './encryp
 import { hashKv } from './hash-kv.ts';
 import { defragmentOffline, migrateOffline, parseTargetVersion } from './offline-store.ts';
 import { formatOf, showHashKv, showStatus } from './output.ts';
-import { placeFields, RESTORE_FLAGS, readRestoreFlags } from './restore-flags.ts';
+import { SNAPSHOT_RESTORE_FLAGS } from './restore-flag-specs.ts';
+import { placeFields, readRestoreFlags } from './restore-flags.ts';
 import { restoreMade, restoreSnapshot } from './snapshot-restore.ts';
 import { snapshotStatus } from './snapshot-status.ts';
 import { saveStore } from './stopped-member.ts';
@@ -48,24 +49,9 @@ export const snapshotCommand: Command = {
       run: (invocation) => save(invocation, 'salvage'),
     },
     {
-      use: 'restore <filename or data directory> --data-dir {output dir} [options]',
+      use: 'restore <filename or data directory> [--data-dir {output dir}] [options]',
       short: 'Restores a snapshot to a data directory',
-      flags: [
-        ...RESTORE_FLAGS,
-        IDENTITY_FLAG,
-        {
-          name: 'skip-hash-check',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'accept a file without a hash, such as a copied database',
-        },
-        {
-          name: 'initial-memory-map-size',
-          kind: 'uint',
-          initial: '0',
-          usage: 'accepted for compatibility; no effect',
-        },
-      ],
+      flags: [...SNAPSHOT_RESTORE_FLAGS, IDENTITY_FLAG],
       run: restore,
     },
     {

@@ -1,6 +1,7 @@
 // The commands of etcdutl. etcd: etcdutl/ctl.go.
 
 import type { Command } from '../../lib/command-line/command.ts';
+import { completionCommand } from '../commands/completion.ts';
 import { versionCommand } from '../commands/version.ts';
 import { archiveCommand } from './archive-inspect.ts';
 import { restoreCommand } from './archive-restore.ts';
@@ -39,6 +40,7 @@ export const ETCDUTL: Command = {
     checkConfigCommand,
     resetPasswordCommand,
     swapBackCommand,
+    completionCommand('etcdutl'),
     versionCommand('etcdutl'),
   ],
 };

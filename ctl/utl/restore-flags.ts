@@ -1,53 +1,12 @@
-// The flags that configure a restored member: its directories, its new cluster and the revision
-// bump.
+// Reads the flags that configure a restored member: its directories, its new cluster and the
+// revision bump.
 
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import type { FlagSet } from '../../lib/command-line/flag-set.ts';
 import { planRestore, type RestorePlan } from './restore-plan.ts';
 import type { Admin } from './restored-admin.ts';
 import { reportMembership } from './restored-membership.ts';
-
-export const RESTORE_FLAGS: readonly FlagSpec[] = [
-  {
-    name: 'data-dir',
-    kind: 'text',
-    initial: '',
-    usage: 'data directory to create (default: <name>.etcd)',
-  },
-  {
-    name: 'wal-dir',
-    kind: 'text',
-    initial: '',
-    usage: 'WAL directory, if separate',
-  },
-  {
-    name: 'initial-cluster',
-    kind: 'text',
-    initial: 'default=http://localhost:2380',
-    usage: 'members of the new cluster',
-  },
-  {
-    name: 'initial-cluster-token',
-    kind: 'text',
-    initial: 'etcd-cluster',
-    usage: 'token that distinguishes this cluster from others',
-  },
-  {
-    name: 'initial-advertise-peer-urls',
-    kind: 'text',
-    initial: 'http://localhost:2380',
-    usage: "this member's peer URLs",
-  },
-  { name: 'name', kind: 'text', initial: 'default', usage: 'name of this member' },
-  { name: 'bump-revision', kind: 'uint', initial: '0', usage: 'how much to increase the revision' },
-  {
-    name: 'mark-compacted',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'mark older revisions as compacted; requires --bump-revision',
-  },
-];
 
 export interface RestoreTarget {
   readonly dataDir: string;

@@ -59,9 +59,10 @@ async function bundleAll(): Promise<void> {
       { ...SERVER_ENTRY, ...WORKER_ENTRIES, ...ETCDCTL_ENTRIES, ...TOOL_ENTRIES },
       { root: ROOT, directory: join(partial, 'bundle'), minify: false },
     );
-    // Where the plugin looks for etcdctl.
+    // Where the plugin looks for etcdctl, and etcdctl for etcdutl.
     mkdirSync(join(partial, 'ctl'));
     writeFileSync(join(partial, 'ctl/etcdctl.cjs'), "require('../bundle/etcdctl-cached.cjs');");
+    writeFileSync(join(partial, 'ctl/etcdutl.js'), "import('../bundle/etcdutl.cjs');");
     renameSync(partial, directory);
   } catch (error) {
     rmSync(partial, { recursive: true, force: true });
