@@ -7,6 +7,9 @@ const TOKEN = 'token';
 
 export class SignInRequired extends Error {}
 
+/** The page's member did not answer. */
+export class Unreachable extends Error {}
+
 interface PostOptions {
   readonly signal?: AbortSignal;
   readonly mode?: 'read' | 'write';
@@ -31,7 +34,7 @@ export async function post(
     body,
     signal: signal ?? null,
   }).catch((cause) => {
-    throw new Error(t.disconnected, { cause });
+    throw new Unreachable(t.disconnected, { cause });
   });
   if (response.ok) return response;
   const { message = `HTTP ${response.status}` } = await response.json().catch(() => ({}));

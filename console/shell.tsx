@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
 import { Banner, Banners } from './banners.tsx';
 import { showMoment } from './format.ts';
-import { Brand, Problem } from './parts/display.tsx';
+import { Brand, IsOutageShown, Problem } from './parts/display.tsx';
 import { Icon } from './parts/icon.tsx';
 import { forgetToken } from './requests.ts';
 import { useRoute } from './route.ts';
@@ -83,18 +83,20 @@ export function Shell({ session, error, oldSinceMs, children }: Props) {
             </label>
           )}
         </div>
-        <Problem error={error} />
-        {oldSinceMs === undefined ? (
-          <Banners session={session} />
-        ) : (
-          <Banner
-            tone="bad"
-            title={t.noAnswerSince(showMoment(oldSinceMs))}
-            cause={t.noAnswerCause}
-            step={t.noAnswerStep}
-          />
-        )}
-        <View params={params} session={session} mayEdit={mayEdit} />
+        <IsOutageShown.Provider value={oldSinceMs !== undefined}>
+          <Problem error={error} />
+          {oldSinceMs === undefined ? (
+            <Banners session={session} />
+          ) : (
+            <Banner
+              tone="bad"
+              title={t.noAnswerSince(showMoment(oldSinceMs))}
+              cause={t.noAnswerCause}
+              step={t.noAnswerStep}
+            />
+          )}
+          <View params={params} session={session} mayEdit={mayEdit} />
+        </IsOutageShown.Provider>
       </main>
     </div>
   );

@@ -41,7 +41,7 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
       <form class="stack" onSubmit={onSubmit}>
         {opened === null && <NewKeyFields name={typedName} onName={setTypedName} onTtl={setTtl} />}
         <ValueField name={key} original={opened?.value} reader={reader} />
-        <Problem error={error} />
+        <Problem error={error} isOfAction />
         {latest !== undefined && latest?.modRevision !== seen?.modRevision && (
           <>
             <p role="status">{t.changedMeanwhile}</p>

@@ -37,7 +37,7 @@ export function Confirm({ verb, question, act, onClose, children }: Props) {
             {children}
           </div>
         )}
-        <Problem error={error} />
+        <Problem error={error} isOfAction />
         <div class="bar">
           <button type="button" disabled={isBusy} onClick={close}>
             {t.cancel}

@@ -1,8 +1,10 @@
 // Small components that only display data.
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, type Context, createContext } from 'preact';
+import { useContext } from 'preact/hooks';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
+import { Unreachable } from '../requests.ts';
 import { linkTo } from '../route.ts';
 
 export function Brand() {
@@ -14,8 +16,13 @@ export function Brand() {
   );
 }
 
-export function Problem({ error }: { error: unknown }) {
-  if (error === undefined) return null;
+/** True below the banner which says that the page's member does not answer. */
+export const IsOutageShown: Context<boolean> = createContext(false);
+
+/** A failed request. That of a user's action (`isOfAction`) is shown even beside that banner. */
+export function Problem({ error, isOfAction }: { error: unknown; isOfAction?: boolean }) {
+  const isRepeated = useContext(IsOutageShown) && error instanceof Unreachable && !isOfAction;
+  if (error === undefined || isRepeated) return null;
   return (
     <p class="problem bad" role="alert">
       {messageOf(error)}

@@ -107,7 +107,7 @@ export const CHINESE: typeof ENGLISH = {
   contains: '包含',
   inValues: '同时搜索值',
   inValue: '值中的匹配',
-  searchHint: '在你可读取的键中查找文本，不区分英文字母大小写。',
+  searchHint: '在键中查找文本，不区分英文字母大小写。',
   searched: (hits, keys) => `匹配 ${hits} 个，已搜索 ${keys} 个键。`,
   searching: (hits, keys, total) => `已搜索 ${keys} / ${total} 个键，找到 ${hits} 个…`,
   searchStopped: '还有键未搜索。',
@@ -200,7 +200,8 @@ export const CHINESE: typeof ENGLISH = {
   // Keys
   latest: '最新',
   rowCount: (count) => `共 ${count} 行`,
-  noKeys: '此前缀下没有你可读取的键。',
+  noKeys: '未找到任何键。',
+  noReadableKeys: '此前缀下没有你可读取的键。',
   selectKey: '请选择一个键。',
   noSuchKey: '该键在此修订版本中不存在。',
   createRevision: '创建修订版本',

@@ -118,7 +118,7 @@ export const ENGLISH = {
   contains: 'Contains',
   inValues: 'Also in values',
   inValue: 'Match in the value',
-  searchHint: 'Finds text in the keys that you may read, ignoring the case of A to Z.',
+  searchHint: 'Finds text in the keys, ignoring the case of A to Z.',
   searched: (hits: string, keys: string) => `Matches: ${hits}. Keys searched: ${keys}.`,
   searching: (hits: string, keys: string, total: string) =>
     `Searched ${keys} of ${total} keys, found ${hits}…`,
@@ -217,7 +217,8 @@ export const ENGLISH = {
   // Keys
   latest: 'Latest',
   rowCount: (count: string) => `Rows: ${count}`,
-  noKeys: 'No keys that you may read have this prefix.',
+  noKeys: 'No keys found.',
+  noReadableKeys: 'No keys that you may read have this prefix.',
   selectKey: 'Select a key.',
   noSuchKey: 'The key does not exist at this revision.',
   createRevision: 'Create revision',

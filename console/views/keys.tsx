@@ -99,7 +99,7 @@ function TreeCard({ tree: { query, isLatest, onScrolled }, ...rest }: CardProps)
           {...rest}
         />
       ) : (
-        <p class="empty">{pages && t.noKeys}</p>
+        <p class="empty">{pages && (session.isAdmin ? t.noKeys : t.noReadableKeys)}</p>
       )}
       <small>
         {pages && t.rowCount(showNumber(pages.rowCount))} {isLoading && t.loading}

@@ -1,5 +1,5 @@
 // The view of the cluster and its members, as seen by the member that serves the page.
-import type { MemberRow } from '../../server/console/api.ts';
+import type { MemberRow, MemberStatus } from '../../server/console/api.ts';
 import { toleranceOf, troubleOf } from '../../server/console/verdict.ts';
 import { showMoment, showMs, showNumber, showQuota } from '../format.ts';
 import { POLL_MS, REPAIR_SHOWN_MS } from '../limits.ts';
@@ -108,7 +108,14 @@ function Member({
         )}
       </td>
       {cell(status?.appliedIndex, (index) => showNumber(Math.max(commitIndex - index, 0)))}
-      <td>{status?.version || '–'}</td>
+      <td>
+        {status?.version || '–'}
+        {status && (
+          <p>
+            <small>{programOf(status)}</small>
+          </p>
+        )}
+      </td>
       <td>
         {sizeBytes === undefined ? '–' : showQuota(sizeBytes, quotaBytes)}
         {quotaBytes > 0 && <Share part={sizeBytes ?? 0} whole={quotaBytes} />}
@@ -116,4 +123,10 @@ function Member({
       {cell(status?.roundTripMs, showMs)}
     </tr>
   );
+}
+
+/** The program and its release, since all releases of etcd-ts report the same version of etcd. */
+function programOf({ report, appliedIndex }: MemberStatus): string {
+  if (report === undefined && appliedIndex === undefined) return 'etcd';
+  return `etcd-ts ${report?.release ?? '≤ 0.4.0'}`;
 }

@@ -63,6 +63,8 @@ function Chart(props: ChartProps): JSX.Element {
   const fromMs = points[0]?.timeMs ?? 0;
   const spanMs = (points.at(-1)?.timeMs ?? 0) - fromMs;
   const peak = Math.max(0, ...points.flatMap((point) => point[name]));
+  // The size is drawn against the quota, as its reading is a share of that.
+  const top = Math.max(peak, name === 'databaseSize' ? (points.at(-1)?.quotaBytes ?? 0) : 0);
   const xOf = ({ timeMs }: MetricPoint): number => (timeMs - fromMs) / (spanMs || 1);
   const valueAt = (i: number, series: number): number | undefined =>
     [points[i]?.[name]].flat()[series];
@@ -72,7 +74,7 @@ function Chart(props: ChartProps): JSX.Element {
       .map((point, i) => {
         const value = valueAt(i, series);
         if (value === undefined) return '';
-        return `${valueAt(i - 1, series) === undefined ? 'M' : 'L'}${xOf(point)},${1 - value / (peak || 1)}h0`;
+        return `${valueAt(i - 1, series) === undefined ? 'M' : 'L'}${xOf(point)},${1 - value / (top || 1)}h0`;
       })
       .join('');
   const marks = (marked: readonly MetricPoint[]): string =>

@@ -47,7 +47,7 @@ export function Watch({ params: { prefix = '' }, session }: ViewProps) {
         </div>
         <Table
           head={[t.received, t.revision, t.event, t.key, t.value]}
-          empty={intervals.length > 0 ? t.noEvents : t.noKeys}
+          empty={intervals.length > 0 ? t.noEvents : t.noReadableKeys}
         >
           {log.events.map((kv) => (
             <EventRow key={`${kv.modRevision} ${kv.key}`} kv={kv} />

@@ -21,6 +21,8 @@ export interface MemberReport {
   /** 0 for never. */
   readonly lastRepairMs: number;
   readonly priority: number;
+  /** The version of etcd-ts. Releases up to 0.4.0 do not report it. */
+  readonly release?: string | undefined;
   readonly archiveProblem?: ArchiveProblem | undefined;
   readonly isDiskNearlyFull?: boolean | undefined;
 }

@@ -63,6 +63,7 @@ function reportOf(fields: Partial<Record<keyof MemberReport, unknown>>): MemberR
     isRepairing: fields.isRepairing === true,
     lastRepairMs: Number(fields.lastRepairMs ?? 0),
     priority: Number(fields.priority ?? 0),
+    release: typeof fields.release === 'string' ? fields.release : undefined,
     isDiskNearlyFull: fields.isDiskNearlyFull === true,
     // A later release may know more kinds.
     archiveProblem:

@@ -109,6 +109,7 @@ export const ACCESS_STEPS: Steps = {
   },
   async 'members that stop are reported'({ page, members }) {
     await open(page, 'Members');
+    await page.getByRole('row', { name: /infra2.*etcd-ts \d+\.\d+\.\d+/ }).waitFor();
     await members[2]?.kill();
     await page.getByRole('row', { name: /infra2.*Unreachable/ }).waitFor();
     // A hung member neither answers nor refuses.
@@ -118,8 +119,9 @@ export const ACCESS_STEPS: Steps = {
     members[0]?.process.signal('SIGCONT');
     await page.getByText(/No answer since/).waitFor({ state: 'detached' });
     await members[0]?.stop();
-    await see(page, 'The member cannot be reached.');
     await page.getByText(/No answer since/).waitFor();
+    await page.getByRole('row', { name: /infra1.*Unknown/ }).waitFor();
+    await page.getByText('The member cannot be reached.').waitFor({ state: 'detached' });
   },
 };
 

@@ -2,6 +2,7 @@
 
 import { createServer, type Server } from 'node:http';
 import type { MemberReport } from '../../../lib/base/member-report.ts';
+import { RELEASE } from '../../../lib/base/release.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { formatId } from '../../cluster/member.ts';
 import type { PublishedStatus } from '../../cluster/member-status.ts';
@@ -52,6 +53,7 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
       hasLeader: node.leader !== 0n,
       isRepairing: false,
       priority: config.leaderPriority,
+      release: RELEASE,
       archiveProblem: archive.problem(),
       isDiskNearlyFull: disk.space !== 'room',
     },
@@ -71,6 +73,7 @@ export function repairStatusServer(config: ServerConfig, repair: RepairMachine):
       hasLeader: false,
       isRepairing: true,
       priority: config.leaderPriority,
+      release: RELEASE,
     };
     response.setHeader('Connection', 'close').end(JSON.stringify({ isHealthy: false, report }));
   });
