@@ -93,11 +93,26 @@ async function checkImage(archive: string): Promise<void> {
     const reason = whyNotRun(root, config);
     if (reason !== undefined) return printLine(`skipped: running it: ${reason}`);
     await checkRunning(root, config);
+    checkOwnZstd(root, config);
     await checkFeatures(root, config);
     if (isPortable) await checkPlainProcessor(root, config);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Node.js exports another version of zstd, which the dynamic linker would prefer. */
+function checkOwnZstd(root: string, config: Config): void {
+  const traced = withVariables(config, { LD_DEBUG: 'bindings', LD_BIND_NOW: '1' });
+  const command = inside(root, traced, ['/usr/local/bin/etcdutl', 'version']);
+  const { stderr } = spawnSync('unshare', command, { encoding: 'utf8', maxBuffer: 2 ** 28 });
+  const bindings = /binding file \S*rocksdb\S*\.node \S+ to \S*bin\/node .*symbol `(\w+)'/g;
+  const names = [...stderr.matchAll(bindings)].map(([, name]) => name);
+  const foreign = names.filter((name) => !name?.startsWith('napi_'));
+  check(
+    `the addon takes only Node-API from Node.js ${foreign}`,
+    names.length > 0 && foreign.length === 0,
+  );
 }
 
 function checkFeatures(root: string, config: Config): Promise<void> {
@@ -333,6 +348,10 @@ async function checkRunning(root: string, config: Config): Promise<void> {
     );
     const saved = `${config.config.WorkingDir}/saved.db`;
     ctl('snapshot', 'save', saved);
+    check(
+      'etcdctl in the image finds etcdutl',
+      /^\w+, \d+, /.test(ctl('snapshot', 'status', saved)),
+    );
     const restore = ['snapshot', 'restore', saved, '--data-dir=from-snapshot'];
     run(['/usr/local/bin/etcdutl', ...restore]);
     check('etcdutl in the image restores', existsSync(`${root}.data/from-snapshot/member`));
