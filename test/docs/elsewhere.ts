@@ -15,6 +15,9 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
   ),
   ['docs/package.md', 'npm pack', 'test/package'],
   ['README.md', 'kind:up', 'test/kind/operator.ts'],
+  ...['put greeting', 'endpoint health', 'bitnami'].map(
+    (words): Listed => ['docs/docker.md', words, 'test/kind/compose.ts'],
+  ),
   ['docs/install.md', 'MemoryMax', 'test/kind/systemd.ts'],
   ...['docker save', 'kind create', 'images import', 'kubectl patch', 'swap-back'].map(
     (words): Listed => ['docs/kubeadm.md', words, 'test/kind/kubeadm.ts'],

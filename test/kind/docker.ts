@@ -5,6 +5,7 @@ import type { Tally } from '../support/tally.ts';
 import { until } from '../support/until.ts';
 import { checkBadDisk, FAULT_MOUNT, FAULT_SETTINGS } from './bad-disk.ts';
 import { check } from './check.ts';
+import { checkCompose } from './compose.ts';
 import { FOLDER, NAME, sh, withContainers } from './shell.ts';
 
 const OWN = `${NAME}-docker`;
@@ -16,6 +17,7 @@ export async function runDocker(tally: Tally): Promise<void> {
     await check(tally, 'docker run serves, stops, and keeps its data', documentedRun);
     await check(tally, 'the plugin works when copied from the image', copiedPlugin);
     await check(tally, 'an unreadable key file gets a hint', unreadableKey);
+    await checkCompose(tally, `${OWN}-compose`);
     const container = await startThree();
     await checkBadDisk(tally, {
       container,

@@ -44,6 +44,9 @@ test/kubernetes/nodes/private-sysctls.sh /run/sysctls
 test/kubernetes/nodes/shared-sysctls.sh
 mount --make-rshared /
 
+mkdir -p /root/.docker/cli-plugins
+ln -s "$(find "$KIND_LAB/compose" -type f -name docker-compose -print -quit)" /root/.docker/cli-plugins/
+
 hostname lab
 ip link set lo up
 ip address add "$address/32" dev lo

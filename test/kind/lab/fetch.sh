@@ -75,6 +75,10 @@ fetch_coredns() {
   micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$PWD/root" coredns=1.8.4
 }
 
+fetch_compose() {
+  micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$PWD/root" docker-compose
+}
+
 # Laid out like /usr/local.
 fetch_nodejs() {
   local npm=lib/node_modules/npm
@@ -111,5 +115,5 @@ fetch_node() {
 fetch_pod() { bootstrap bookworm essential iptables conntrack iproute2 libstdc++6 libatomic1; }
 
 ln -sfn "$("$checkout/test/kubernetes/fetch-kubernetes.sh")" kubernetes
-for name in debian machine nodejs builder node pod coredns; do part "$name"; done
+for name in debian machine nodejs builder node pod coredns compose; do part "$name"; done
 part npm "$checkout/package-lock.json"
