@@ -6,7 +6,7 @@
 //   --arch amd64|arm64   for which machine (default: this one)
 //
 // CC, CXX, AR, CFLAGS, CXXFLAGS and LDFLAGS are used, JOBS says how many compilers run at a time
-// (default: one per processor).
+// (default: one per processor, as far as the memory allows).
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { printLine } from '../lib/process/output.ts';

@@ -24,7 +24,7 @@ const USAGE = `Compiles RocksDB's addon for this machine: bin/build-addon [--por
 
   --portable   for any x86-64 processor, not only this one (on arm64 it always is)
 
-It needs a C++20 compiler, make, Python and zstd's header and library, and up to an hour of
+It needs a C++20 compiler, make, Python and zstd's header and library, and about 15 minutes of
 processor time. CC, CXX, CXXFLAGS and LDFLAGS are used; JOBS limits the compilers that run at a time.`;
 
 const { resolve } = createRequire(import.meta.url);
