@@ -11,8 +11,27 @@ permissions:
 concurrency: release
 
 jobs:
+  # Only scheduled and manual runs of ci.yaml include every suite.
+  tested:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      actions: read
+    steps:
+      - name: Require a passed full run of this commit
+        run: |
+          count=$(gh run list --repo "$GITHUB_REPOSITORY" --workflow ci.yaml --commit "$GITHUB_SHA" --status success \
+            --json event --jq 'map(select(.event == "schedule" or .event == "workflow_dispatch")) | length')
+          [ "$count" -gt 0 ] || {
+            echo "no full run has passed: start one with 'gh workflow run ci.yaml --ref $GITHUB_REF_NAME', then run this again"
+            exit 1
+          }
+        env:
+          GH_TOKEN: ${{ github.token }}
+
   # Each image is built on its own architecture: npm installs optional addons only for the machine.
   build:
+    needs: tested
     strategy:
       matrix:
         include:
@@ -77,13 +96,13 @@ jobs:
           micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/tools" \
             crane=0.21.6 syft=1.44.0 kubernetes-helm=4.2.0
           echo "$RUNNER_TEMP/tools/bin" >> "$GITHUB_PATH"
+      # npm trusts this workflow's identity, so there is no token.
       - name: Publish the images, the charts and the npm package
         run: |
           crane auth login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           scripts/publish.sh
         env:
           GH_TOKEN: ${{ github.token }}
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
           NPM_CONFIG_PROVENANCE: "true"
           NPM_CONFIG_ACCESS: public
       - name: Sign the provenance of all of it
@@ -93,7 +112,12 @@ jobs:
       - name: Publish the manifests and the other files
         run: |
           [[ $GITHUB_REF_NAME == *-* ]] && prerelease=true || prerelease=false
-          gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag --prerelease="$prerelease" \
-            --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+          gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --prerelease="$prerelease" \
+              --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+          if [ "$(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft)" = true ]; then
+            gh release upload "$GITHUB_REF_NAME" dist/release/* --clobber
+            gh release edit "$GITHUB_REF_NAME" --draft=false
+          fi
         env:
           GH_TOKEN: ${{ github.token }}
