@@ -12,7 +12,8 @@ import { hasCode } from '../../lib/process/files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { loadProcessConfig } from '../../server/cli/process-config.ts';
-import type { EndpointUrl, ServerConfig } from '../../server/config/config.ts';
+import type { ServerConfig } from '../../server/config/config.ts';
+import { isSecure } from '../../server/config/endpoint-url.ts';
 
 const ANSWER_WITHIN_MS = 4_000;
 const DEFAULT_URL = 'http://127.0.0.1:2379/health';
@@ -99,10 +100,6 @@ async function askMember(config: ServerConfig): Promise<boolean> {
     );
     return true;
   }
-}
-
-function isSecure({ scheme }: EndpointUrl): boolean {
-  return scheme === 'https' || scheme === 'unixs';
 }
 
 /** The first certificate of etcdctl's variables and the member's flags that a client may use. */
