@@ -67,7 +67,7 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
       </div>
       <Problem error={tree.query.error} />
       <div class="split">
-        <TreeCard tree={tree} selected={key} onChoose={choose} />
+        <TreeCard tree={tree} seesAll={session.isAdmin} selected={key} onChoose={choose} />
         <section ref={details} class="card" aria-label={t.details} tabIndex={0}>
           {isWritable && isCreating ? (
             <KeyEditor name={prefix} opened={null} onDone={() => setCreating(false)} />
@@ -82,11 +82,12 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
 
 interface CardProps {
   readonly tree: ReturnType<typeof useTree>;
+  readonly seesAll: boolean;
   readonly selected: string | undefined;
   readonly onChoose: (row: TreeRow) => void;
 }
 
-function TreeCard({ tree: { query, isLatest, onScrolled }, ...rest }: CardProps) {
+function TreeCard({ tree: { query, isLatest, onScrolled }, seesAll, ...rest }: CardProps) {
   const { data: pages, isLoading } = query;
   return (
     <div class="card">
@@ -99,7 +100,7 @@ function TreeCard({ tree: { query, isLatest, onScrolled }, ...rest }: CardProps)
           {...rest}
         />
       ) : (
-        <p class="empty">{pages && (session.isAdmin ? t.noKeys : t.noReadableKeys)}</p>
+        <p class="empty">{pages && (seesAll ? t.noKeys : t.noReadableKeys)}</p>
       )}
       <small>
         {pages && t.rowCount(showNumber(pages.rowCount))} {isLoading && t.loading}
