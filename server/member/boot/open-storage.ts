@@ -8,6 +8,7 @@ import { must } from '../../../lib/base/assert.ts';
 import type { StoreCompression } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { isFullDisk, messageOf } from '../../../lib/base/message-of.ts';
+import { hasCode } from '../../../lib/process/files.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
@@ -18,9 +19,8 @@ import {
   inspectDataDir,
   makeDataDir,
 } from '../../storage/data-dir.ts';
-import { ownerProblem } from '../../storage/file-owners.ts';
-import { hasCode } from '../../../lib/process/files.ts';
 import { dataSpace, scratchBytes, segmentBytesOn } from '../../storage/disk-room.ts';
+import { ownerProblem } from '../../storage/file-owners.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
 import { damageOf, lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
