@@ -38,10 +38,10 @@ export interface SenderOwner {
   /** The peer has left too much output unread. */
   onOutputOverflow(reason: string): void;
   /**
-   * The stream's response must be dropped. `isOverQueueLimit` means that the peer keeps requesting
+   * The stream's response must be dropped. `isHoarding` means that the peer keeps requesting
    * without reading.
    */
-  onExcess(stream: Stream, reason: string, isOverQueueLimit: boolean): void;
+  onExcess(stream: Stream, reason: string, isHoarding: boolean): void;
 }
 
 type Responses = NonNullable<ConnectionOptions['responses']>;
