@@ -25,7 +25,7 @@ const USES: Readonly<Record<MemoryUse, Row>> = {
   requests: ['gRPC requests that are arriving or waiting', '`too many unfinished requests`'],
   writes: ['writes of 2 KiB or more in progress', 'further ones wait'],
   responses: [
-    'responses that clients have not read',
+    'responses that clients have not read, without the reserve',
     'large ones wait, and stalled clients lose theirs',
   ],
   archive: ['log that is not archived yet', 'it is read from the Raft log on disk'],
@@ -59,7 +59,8 @@ export function memoryPage(): string {
     'How a member divides its memory limit, in MiB. [Sizing](../sizing.md#the-memory-budget) says how it finds the limit.',
     [
       '\n## Shares\n',
-      'They add up to the limit.\n',
+      'They add up to the limit. Unread responses can take about twice their share, because [a reserve](../clients.md) ' +
+        'for clients that read promptly comes on top of it.\n',
       table(USES, (budget, use) => memoryUsesOf(budget)[use]),
       '\n## Ceilings\n',
       'These uses are rare, or a share normally keeps them far lower. They borrow what the shares leave unused, as do a ' +
