@@ -10,6 +10,8 @@ import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from './limits.ts';
 export interface ReadListener {
   /** The read confirms this member's leadership, and fails with `leaderChanged` when that ends. */
   readonly confirmsLeadership?: true;
+  /** While this call is open, only the wait for the index times out, not the wait to apply it. */
+  readonly patientCall?: { readonly finished: boolean } | undefined;
   /** `askedMs` is when the read index was requested (monotonic); undefined if it never was. */
   onReadable(error: EtcdError | undefined, askedMs?: number): void;
 }
@@ -103,7 +105,7 @@ export class ReadIndexQueue {
   tick(nowMs: number): void {
     while (this.#batches.length > 0 && (this.#batches[0] as ReadBatch).deadlineMs <= nowMs) {
       const batch = this.#batches.shift();
-      if (batch !== undefined) this.#finish(batch, new EtcdError('timeout'));
+      if (batch !== undefined) this.#expire(batch, nowMs);
     }
     const due = this.#batches.filter((batch) => batch.index < 0 && batch.retryAtMs <= nowMs);
     if (due.length > 0) this.#port.onSlow();
@@ -148,6 +150,18 @@ export class ReadIndexQueue {
     this.#arrived = [];
     for (const batch of batches) this.#finish(batch, error);
     for (const listener of arrived) this.#end(listener, error);
+  }
+
+  #expire(batch: ReadBatch, nowMs: number): void {
+    const stays = ({ patientCall }: ReadListener): boolean =>
+      batch.index >= 0 && patientCall?.finished === false;
+    const listeners = batch.listeners.filter(stays);
+    if (listeners.length > 0) {
+      this.#batches.push({ ...batch, listeners, deadlineMs: nowMs + this.#timeoutMs });
+      batch.listeners = batch.listeners.filter((listener) => !stays(listener));
+      if (batch.listeners.length === 0) return;
+    }
+    this.#finish(batch, new EtcdError('timeout'));
   }
 
   /** Sends one request for all batches, since they accumulate while there is no leader. */

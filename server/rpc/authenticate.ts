@@ -14,6 +14,7 @@ import type { Proposer } from '../node/api.ts';
 import type { CallAccess } from './access.ts';
 import type { UnaryCall } from './grpc/types.ts';
 import { LOGIN_TRIES_MAX } from './limits.ts';
+import { isClientV3 } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
 
@@ -60,6 +61,9 @@ export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
     const { name, password } = decodeAuthenticateRequest(call.message);
     const login = new LoginCall(deps, call, name, password);
     deps.proposer.readIndex({
+      // etcd: read.go waits for a lagging member without a timeout. clientv3 does not retry a login
+      // that has timed out, and closes the watches that needed it.
+      patientCall: isClientV3(call) ? call : undefined,
       onReadable: (error) => {
         if (error === undefined) login.check();
         else failCall(call, error);

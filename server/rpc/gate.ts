@@ -19,6 +19,11 @@ const API_VERSION_METADATA = 'client-api-version';
 
 export interface GateDeps {
   readonly hasLeader: () => boolean;
+  /**
+   * True for a stream that replaces a redirected one. It is admitted without a leader for as long
+   * as etcd would have kept the first, because "no leader" ends the sessions that require one.
+   */
+  readonly isReopened?: (call: AnyCall) => boolean;
   readonly isLearner: () => boolean;
   /** Why the member's disk keeps it from serving, if it does. */
   readonly outage?: () => 'stalled' | 'full' | 'damaged' | undefined;
@@ -40,6 +45,10 @@ export function createGate(deps: GateDeps): Gate {
   let leaderStreams: AnyCall[] = [];
   let leaderlessChecks = 0;
   let waiters: AnyCall[] = [];
+  const lacksLeader = (call: AnyCall): boolean =>
+    wantsLeader(call) &&
+    !deps.hasLeader() &&
+    (leaderlessChecks >= LEADERLESS_CHECKS_MAX || deps.isReopened?.(call) !== true);
   return {
     interceptor: (call) => {
       const { inOutage, schedule } = traitsOf(call.path);
@@ -49,7 +58,7 @@ export function createGate(deps: GateDeps): Gate {
         return false;
       }
       if (schedule === 'idle') waiters.push(call);
-      const refusal = refusalOf(deps, call, count);
+      const refusal = refusalOf(deps, call, count) ?? (lacksLeader(call) ? 'noLeader' : undefined);
       if (refusal !== undefined) failWith(call, refusal);
       else if (call.kind !== 'unary' && wantsLeader(call)) leaderStreams.push(call);
       return refusal === undefined;
@@ -82,7 +91,7 @@ function refusalOf(deps: GateDeps, call: AnyCall, count: CountRequest): EtcdErro
     call.kind === 'unary' ? 'unary' : 'stream',
     version.length > VERSION_LENGTH_MAX ? OTHER_VERSIONS : version,
   );
-  return wantsLeader(call) && !deps.hasLeader() ? 'noLeader' : undefined;
+  return undefined;
 }
 
 function wantsLeader(call: AnyCall): boolean {

@@ -8,7 +8,7 @@ import { decodeRangeRequest, decodeTxnRequest } from '../../lib/proto/gen/rpc.ts
 import { DecodeError } from '../../lib/proto/reader.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { LeaderAbsence } from '../node/leader-contact.ts';
-import type { GrpcCall, GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
+import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';
 import {
   REDIRECT_DEADLINE_SHARE,
@@ -27,6 +27,8 @@ import { hasMoreOps } from './txn-size.ts';
 const REDIRECTED =
   /^\/etcdserverpb\.(KV\/(?!RangeStream)|Lease\/(?!LeaseLeases)|Auth\/|Cluster\/(?!MemberPromote)|Maintenance\/Alarm)/;
 
+const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
+
 /** The status that ends a redirected call. */
 type Ending = Pick<EtcdError, 'status' | 'message'>;
 
@@ -39,9 +41,6 @@ const CALL_ENDING: Ending = new EtcdError('deadlineExceeded');
  */
 const LOGIN_ENDING: Ending = { status: GrpcStatus.unavailable, message: OUT_OF_SERVICE };
 
-/** Ends a stream of renewals, with the error that etcd sends after its request timeout. */
-const RENEWAL_ENDING: Ending = new EtcdError('noLeader');
-
 /** Ends a stream that clientv3 should open again without telling its program. */
 const STREAM_ENDING: Ending = {
   status: GrpcStatus.unavailable,
@@ -53,7 +52,6 @@ export interface RedirectDeps {
   /** True if the call waits for a token that another member has issued. */
   readonly awaitsToken: (call: GrpcCall) => boolean;
   readonly clock: Clock;
-  readonly requestTimeoutMs: number;
 }
 
 interface Waiting {
@@ -67,6 +65,8 @@ export class Redirects {
   readonly #deps: RedirectDeps;
   readonly #waiting: Map<GrpcCall, Waiting> = new Map();
   readonly #watches: Map<GrpcCall, WatchStream> = new Map();
+  /** The leaderless period in which each connection's keep-alive stream was last redirected. */
+  readonly #redirectedPeers: WeakMap<GrpcPeer, LeaderAbsence> = new WeakMap();
 
   constructor(deps: RedirectDeps) {
     this.#deps = deps;
@@ -88,12 +88,14 @@ export class Redirects {
    * sends one and would return the error, so it waits as on etcd.
    */
   addRepeatedRenewal(call: GrpcCall): void {
-    const { absence, clock, requestTimeoutMs } = this.#deps;
-    const sinceMs = absence()?.sinceMs;
-    if (sinceMs === undefined) return;
-    // "no leader" ends the sessions that require one, which outlast a shorter outage on etcd.
-    const isShort = clock.monotonicMs() - sinceMs < requestTimeoutMs;
-    this.#addStream(call, isShort ? STREAM_ENDING : RENEWAL_ENDING);
+    // The stream of `KeepAlive` always requires a leader, whatever its program asks for.
+    if (call.metadata('hasleader') === 'true') this.#addStream(call);
+  }
+
+  /** True for a keep-alive stream that replaces one that was redirected in this outage. */
+  isReopened({ path, peer }: GrpcCall): boolean {
+    const absence = path === KEEP_ALIVE ? this.#redirectedPeers.get(peer) : undefined;
+    return absence !== undefined && absence === this.#deps.absence();
   }
 
   /**
@@ -118,6 +120,7 @@ export class Redirects {
     const nowMs = this.#deps.clock.monotonicMs();
     const due = [...this.#waiting].filter(([, { dueMs }]) => dueMs <= nowMs);
     for (const [call, { ending }] of due.slice(0, REDIRECTS_PER_TICK)) {
+      if (call.path === KEEP_ALIVE) this.#redirectedPeers.set(call.peer, absence);
       call.stop(ending.status, ending.message);
     }
     this.#redirectWatches(nowMs);
@@ -145,7 +148,7 @@ export class Redirects {
         open: (call) => {
           // A stream that waits for its token reads no renewals, so register it now. Its client has
           // just logged in on another member, which it can therefore reach.
-          if (this.#deps.awaitsToken(call)) this.#addStream(call, STREAM_ENDING);
+          if (this.#deps.awaitsToken(call)) this.#addStream(call);
           return method.open(call);
         },
       };
@@ -178,15 +181,16 @@ export class Redirects {
     this.#waiting.set(call, { absence, dueMs: startedMs + waitMs, ending });
   }
 
-  #addStream(call: GrpcCall, ending: Ending): void {
+  #addStream(call: GrpcCall): void {
     const absence = this.#deps.absence();
     if (absence === undefined || !isClientV3(call)) return;
-    this.#waiting.set(call, { absence, dueMs: call.startedMs + REDIRECT_STREAM_MS, ending });
+    const dueMs = call.startedMs + REDIRECT_STREAM_MS;
+    this.#waiting.set(call, { absence, dueMs, ending: STREAM_ENDING });
   }
 }
 
 /** True for clientv3. Plain gRPC clients in Go send no API version, and do not retry. */
-function isClientV3(call: GrpcCall): boolean {
+export function isClientV3(call: GrpcCall): boolean {
   if (call.peer.isGateway === true || call.metadata('client-api-version') === undefined)
     return false;
   return call.metadata('user-agent')?.includes('grpc-go/') === true;

@@ -95,15 +95,15 @@ export function createServices(
   const reader = new KvReader(store, time, requests, slow);
   const health = new HealthState();
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
-  const tenancy = createTenancy(
+  const tenancy: Tenancy = createTenancy(
     member,
     () => grpc.memory,
     logging.logger('member/services/tenancy.ts'),
   );
   const auditor = audit && createAuditor(member, audit);
-  const grpc: GrpcServer = createGrpcServer(member, logging, { tracing, recent, tenancy });
-  const revision = (): number => store.revision;
   const redirects = config.redirectWhenCutOff ? createRedirects(member) : undefined;
+  const grpc = createGrpcServer(member, logging, { tracing, recent, tenancy, redirects });
+  const revision = (): number => store.revision;
   const register = (table: ServiceTable): ServiceTable => {
     const admitted = tenancy.admission.wrap(host.wrapService?.(table) ?? table);
     const served = awaitTokens(auditor?.wrap(admitted) ?? admitted, access);
@@ -158,7 +158,6 @@ function createRedirects({ node, access, host, config }: MemberParts): Redirects
     absence: () => node.contact.absence(),
     awaitsToken: (call) => access.awaitedIndexOf(call) > 0,
     clock: SYSTEM_CLOCK,
-    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
   });
   host.scheduler.every(config.heartbeatIntervalMs, () => redirects.tick());
   return redirects;
@@ -287,6 +286,7 @@ export function createGateway(
 
 /** The observers of calls. Disabled ones are undefined. */
 interface CallObservers {
+  readonly redirects: Redirects | undefined;
   readonly tenancy: Tenancy;
   readonly tracing: Tracing | undefined;
   readonly recent: RecentCalls | undefined;
@@ -295,11 +295,12 @@ interface CallObservers {
 function createGrpcServer(
   member: MemberParts,
   logging: Logging,
-  { tracing, recent, tenancy }: CallObservers,
+  { tracing, recent, tenancy, redirects }: CallObservers,
 ): GrpcServer {
   const { config, node, membership, registry, host, disk } = member;
   const gate = createGate({
     hasLeader: () => node.leader !== 0n,
+    isReopened: (call) => redirects?.isReopened(call) === true,
     isLearner: () => membership.isLocalLearner(),
     outage: () => disk.outage,
     learnerServesReads: config.learners.serveReads,

@@ -3,7 +3,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { GrpcStatus } from '../../../lib/base/errors.ts';
-import { createMessage } from '../../../lib/proto/gen/raft.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { createEntry, createMessage } from '../../../lib/proto/gen/raft.ts';
 import {
   createPutRequest,
   createRangeRequest,
@@ -17,6 +18,8 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { WatchPump } from '../../../server/node/watch-pump.ts';
 import { MessageType } from '../../../server/raft/types.ts';
+import { authenticate } from '../../../server/rpc/authenticate.ts';
+import { createGate } from '../../../server/rpc/gate.ts';
 import { createLeaseService } from '../../../server/rpc/lease-service.ts';
 import { Redirects } from '../../../server/rpc/redirects.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';
@@ -25,6 +28,7 @@ import { compact, put } from '../../support/mvcc-harness.ts';
 import { KV, RpcWorld } from '../../support/rpc-harness.ts';
 
 const GO = { 'user-agent': 'grpc-go/1.82.1', 'client-api-version': '3.7' };
+const KEEP_ALIVE = { ...GO, hasleader: 'true' };
 const key = utf8Bytes('key');
 const PUT = encodePutRequest(createPutRequest({ key }));
 
@@ -40,7 +44,6 @@ beforeEach(() => {
     absence,
     awaitsToken: (call) => call.metadata('token') === 'new',
     clock: time,
-    requestTimeoutMs: 7000,
   });
   time.every(100, () => redirects.tick());
   hearLeader();
@@ -161,7 +164,7 @@ describe('where the others can have no leader either', () => {
 it('ends the keep-alive streams of clientv3 that were open before the cut', () => {
   const leases = { renew: () => undefined };
   const table = createLeaseService({ access: world.access, leases, revision: () => 1, redirects });
-  const calls = [GO, {}].map((metadata) =>
+  const calls = [KEEP_ALIVE, GO, { hasleader: 'true' }].map((metadata) =>
     Object.assign(openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata }), {
       startedMs: world.time.monotonicMs(),
     }),
@@ -173,18 +176,79 @@ it('ends the keep-alive streams of clientv3 that were open before the cut', () =
     }
     return calls.map(({ ended }) => ended?.status);
   };
-  expect(renewFor(5)).toEqual([undefined, undefined]);
-  expect(renewFor(1)).toEqual([GrpcStatus.unavailable, undefined]);
+  expect(renewFor(5)).toEqual([undefined, undefined, undefined]);
+  expect(renewFor(1)).toEqual([GrpcStatus.unavailable, undefined, undefined]);
   expect(calls[0].ended?.message).toBe('etcdserver: this member has no contact with a leader');
 
-  const once = openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: GO });
+  const once = openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: KEEP_ALIVE });
   once.receive(encodeLeaseKeepAliveRequest({ id: 7n }));
   world.time.advance(5000);
   expect(once.ended).toBeUndefined();
-  // The outage has now outlasted the request timeout.
-  once.receive(encodeLeaseKeepAliveRequest({ id: 7n }));
-  world.time.advance(100);
-  expect(once.ended?.message).toBe('etcdserver: no leader');
+});
+
+it('admits a redirected keep-alive stream again for as long as etcd would have kept it', () => {
+  const gate = createGate({
+    ...{ hasLeader: () => false, isLearner: () => false, learnerServesReads: false },
+    isReopened: (call) => redirects.isReopened(call),
+    registry: new MetricRegistry(),
+  });
+  const table = createLeaseService({ access: world.access });
+  const open = () =>
+    openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: KEEP_ALIVE });
+  const first = open();
+  const reopen = () => Object.assign(open(), { peer: first.peer });
+  world.time.advance(2000);
+  redirects.addRepeatedRenewal(first);
+  world.time.advance(1000);
+  expect(first.finished).toBe(true);
+
+  const second = reopen();
+  expect([second, open()].map(gate.interceptor)).toEqual([true, false]);
+  for (let i = 0; i < 3; i++) gate.checkLeader();
+  expect(second.ended?.message).toBe('etcdserver: no leader');
+  expect(gate.interceptor(reopen())).toBe(false);
+
+  hearLeader();
+  world.time.advance(2000);
+  expect(redirects.isReopened(reopen())).toBe(false);
+});
+
+it("lets clientv3's login wait for a member that lags, but not for a missing read index", () => {
+  const checked: string[] = [];
+  const deps = {
+    proposer: world.node,
+    users: { passwordOf: () => ({}) },
+    passwords: { verify: ({ name }) => checked.push(name) },
+  };
+  const login = (metadata: Record<string, string>) => {
+    const call = new FakeUnary('/etcdserverpb.Auth/Authenticate', new Uint8Array(), { metadata });
+    authenticate(deps, call);
+    return call;
+  };
+  const fromLeader = (fields: object) => {
+    world.node.step(createMessage({ from: 2n, to: 1n, term: 2, ...fields }));
+    world.time.settle();
+  };
+  const calls = [login(GO), login({})];
+  world.time.settle();
+  const { entries } = world.sent.findLast(({ type }) => type === MessageType.readIndex);
+  const { appliedIndex, appliedTerm } = world.node;
+  const index = appliedIndex + 1;
+  fromLeader({ type: MessageType.readIndexResp, index, entries });
+  calls.push(login(GO));
+  for (let i = 0; i < 200; i++) {
+    hearLeader();
+    world.time.advance(100);
+  }
+  const timedOut = 'etcdserver: request timed out';
+  expect(calls.map(({ ended }) => ended?.message)).toEqual([undefined, timedOut, timedOut]);
+  expect(checked).toHaveLength(0);
+
+  fromLeader({
+    ...{ type: MessageType.app, index: appliedIndex, logTerm: appliedTerm, commit: index },
+    entries: [createEntry({ index, term: 2 })],
+  });
+  expect(checked).toHaveLength(1);
 });
 
 it.each([5000, Infinity])(
