@@ -5,6 +5,7 @@ import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './
 import { runEncryption } from './encryption.ts';
 import { runLargeStore } from './large-store.ts';
 import { MANUAL_JOBS } from './manual.ts';
+import { runAdmission, runChartNotes, runDeletions, runSmallQuota } from './platform.ts';
 import { runRollBack } from './roll-back.ts';
 import {
   runAborts,
@@ -36,6 +37,10 @@ export const PROCEDURES: readonly Job[] = [
   },
   { name: 'used-volumes', title: 'are refused and left unchanged', run: runUsedVolumes },
   { name: 'limit-range', title: 'admits backups and restores', run: runLimitRange },
+  { name: 'admission', title: 'refuses the same Pods as the model', run: runAdmission },
+  { name: 'small-quota', title: 'stops a roll with all members running', run: runSmallQuota },
+  { name: 'deletions', title: 'match the model, and orphans are picked up', run: runDeletions },
+  { name: 'chart-notes', title: 'and helm test work with each combination', run: runChartNotes },
   { name: 'changed-secrets', title: 'take effect or are reported', run: runChangedSecrets },
   { name: 'full-twice', title: 'is remedied twice', run: runFullTwice },
   { name: 'takeover-bitnami', title: 'survives evictions and a returning member', run: runBitnami },
