@@ -279,7 +279,7 @@ export const EVENT_REASONS = {
   VolumeDeleted: 'The PersistentVolumeClaim of a removed member was deleted.',
   ServiceDeleted: 'The Service of a member was deleted.',
   PodRefused:
-    'The API server would refuse the Pod that the specification describes: nothing is rolled.',
+    'The API server refused the new Pod in a dry run. A roll goes on only if deleting the old Pod makes room in the quota.',
   ServiceApplied: 'A Service was created or changed.',
   AuthorityRotation: 'The CA rotation reached its next step.',
   CertificateRequested: 'The operator requested a certificate from cert-manager.',

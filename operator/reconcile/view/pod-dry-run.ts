@@ -127,7 +127,7 @@ export function checkPod(view: ClusterView, { place }: Pick<MemberView, 'place'>
     kind: 'checkPod',
     pod: buildPod(view.context, { place, role: 'none', initialCluster }),
     event: normal('PodUpdated', 'the API server would create the new Pod'),
-    refusal: warning('PodRefused', 'no Pod is changed to the new specification'),
+    refusal: warning('PodRefused', 'the dry run of the new Pod was refused'),
   };
 }
 
