@@ -18,6 +18,7 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
   ...['put greeting', 'endpoint health', 'bitnami'].map(
     (words): Listed => ['docs/docker.md', words, 'test/kind/compose.ts'],
   ),
+  ['README.md', 'kind: EtcdCluster', 'test/kubernetes/shipped, as three-members.yaml'],
   ['docs/install.md', 'MemoryMax', 'test/kind/systemd.ts'],
   ...['docker save', 'kind create', 'images import', 'kubectl patch', 'swap-back'].map(
     (words): Listed => ['docs/kubeadm.md', words, 'test/kind/kubeadm.ts'],
