@@ -14,6 +14,7 @@ import { runDocker } from './docker.ts';
 import { runNewCluster, runSwap } from './kubeadm.ts';
 import { runJoinAndUpgrade } from './kubeadm-upgrade.ts';
 import { runDown, runHelm, runInterrupt, runScenarios, runTour, runUp } from './operator.ts';
+import { runPlatform } from './platform.ts';
 import { FOLDER, killScripts, NAME, NODE_IMAGE, quoted, removal, sh } from './shell.ts';
 import { runSystemd } from './systemd.ts';
 
@@ -31,6 +32,7 @@ const STEPS: Readonly<Record<string, Story>> = {
   tour: runTour,
   interrupt: runInterrupt,
   scenarios: (tally) => runScenarios(tally, ids),
+  platform: runPlatform,
   helm: runHelm,
   down: runDown,
 };
