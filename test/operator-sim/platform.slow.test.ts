@@ -12,3 +12,7 @@ it.each(seedsOr(1, 40))(
     runPlatformHistory(seed);
   },
 );
+
+it('tries the new Pod first if a quota grows long after a refusal', { timeout: 120_000 }, () => {
+  runPlatformHistory(70_368);
+});

@@ -203,7 +203,9 @@ function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean 
  */
 function lastingRefusal(view: ClusterView, { name }: MemberView): string | undefined {
   const { outcomes } = view.observed;
-  const { refusal, attempts = 0, atMs = 0 } = podOutcome(outcomes, view.podVersion, name) ?? {};
+  const outcome = podOutcome(outcomes, view.podVersion, name);
+  if (outcome === undefined || dueAtMs(outcome) <= view.nowMs) return undefined;
+  const { refusal, attempts, atMs } = outcome;
   if (refusal?.isFinal !== true || attempts < REFUSALS_BEFORE_FALLBACK) return undefined;
   return (fallbackOutcome(outcomes, name)?.atMs ?? 0) < atMs ? refusal.message : undefined;
 }
