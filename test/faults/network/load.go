@@ -159,12 +159,15 @@ func main() {
 		clients[i] = connect(endpoints)
 		clients[i].ActiveConnection().Connect()
 	}
+	// One client opens its watches on the faulty member, which the others may all miss by chance.
+	clients[0].SetEndpoints(endpoints[0])
 	// Otherwise all streams would go to the member that accepts connections first.
 	time.Sleep(time.Second)
 	for i := 0; i < watchers; i++ {
 		watch(clients[i], fmt.Sprintf("watch-plain%d", i))
 		watchWithLeader(clients[i], fmt.Sprintf("watch-leader%d", i))
 	}
+	clients[0].SetEndpoints(endpoints...)
 	watch(single, "watch-single")
 	for i := 0; i < leases; i++ {
 		keepAlive(clients[watchers+i], fmt.Sprintf("live/%d", i))
