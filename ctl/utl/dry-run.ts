@@ -27,7 +27,7 @@ import {
 } from '../../server/storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths, inspectDataDir } from '../../server/storage/data-dir.ts';
 import { readReplacement } from '../../server/storage/disk-records.ts';
-import { filesOfRoot, ownerProblem } from '../../server/storage/file-owners.ts';
+import { ownerProblem, rootProblem } from '../../server/storage/file-owners.ts';
 import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { SnapDirectory } from '../../server/storage/snap/snap-directory.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
@@ -49,14 +49,8 @@ export async function dryRun(config: ServerConfig): Promise<readonly Finding[]> 
 }
 
 function inspectOwners({ dataDir, walDir }: ServerConfig): readonly Finding[] {
-  const paths = dataPaths(dataDir, walDir);
-  const denial = ownerProblem(paths);
-  if (denial !== undefined) return [{ kind: 'warning', text: denial }];
-  const path = filesOfRoot(dataDir).find((each) => each.startsWith(paths.member));
-  if (path === undefined) return [];
-  const { uid, gid } = statSync(dataDir);
-  const text = `${path} belongs to root: a member that runs as user ${uid} needs chown -R ${uid}:${gid} on ${dataDir}`;
-  return [{ kind: 'warning', text }];
+  const text = ownerProblem(dataPaths(dataDir, walDir)) ?? rootProblem(dataDir);
+  return text === undefined ? [] : [{ kind: 'warning', text }];
 }
 
 /** Checks the settings and the files that they name, with the code that a start uses. */

@@ -4,6 +4,8 @@
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
+import { rootProblem } from '../../server/storage/file-owners.ts';
 import { planRestore, type RestorePlan } from './restore-plan.ts';
 import type { Admin } from './restored-admin.ts';
 import { reportMembership } from './restored-membership.ts';
@@ -38,7 +40,11 @@ export function readRestoreFlags(flags: FlagSet): {
     initialClusterToken: flags.text('initial-cluster-token'),
     peerUrls: flags.text('initial-advertise-peer-urls'),
   });
-  const onWritten = (count: number): void => reportMembership(plan, count);
+  const onWritten = (count: number): void => {
+    reportMembership(plan, count);
+    const problem = rootProblem(dataDir);
+    if (problem !== undefined) logLine('warn', problem, {});
+  };
   return { places: { dataDir, walDir, revisionBump, onWritten }, plan };
 }
 

@@ -63,7 +63,7 @@ const ROCKS: Contents = {
 /** listSegments warns about files that are not segments. */
 const WAL: Contents = { files: /./, directories: NOTHING };
 /** Files that startup may open in these directories or in a generation. */
-const OPENED =
+export const OPENED: RegExp =
   /^(?:db|CURRENT|FORMAT|REPAIR|SCRUB|LOCK|IDENTITY|SYNCED|(?:MANIFEST|OPTIONS)-.*|.*\.(?:wal|snap|db|log|sst|image|tmp))$/;
 
 export function dataPaths(dataDir: string, walDir: string = ''): DataPaths {

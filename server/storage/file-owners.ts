@@ -1,12 +1,16 @@
 // Finds the files of a data directory that its member cannot use because another user owns them,
 // as after a command that was run with sudo.
 import { accessSync, constants, lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { hasCode } from '../../lib/process/files.ts';
-import type { DataPaths } from './data-dir.ts';
+import { type DataPaths, OPENED } from './data-dir.ts';
+
+/** The directories that a start lists. Those of the store's generations have hexadecimal names. */
+const LISTED = /^(?:member|wal|snap|rocks|[0-9a-f]{16})$/;
 
 /** Names a file that this process may not read or write, with its owner and the remedy. */
 export function ownerProblem({ dataDir, member, wal }: DataPaths): string | undefined {
-  const path = [member, wal].flatMap(pathsIn).find(isDenied);
+  const path = [member, wal].flatMap(pathsIn).filter(isOpenedAtStart).find(isDenied);
   const owner = path === undefined ? undefined : ownerOf(path);
   if (owner === undefined) return undefined;
   const [uid, gid] = [process.getuid?.(), process.getgid?.()];
@@ -17,8 +21,20 @@ export function ownerProblem({ dataDir, member, wal }: DataPaths): string | unde
         `run chown -R ${uid}:${gid} on ${folders}, or run it as the owner`;
 }
 
+/** Tells root of a file of its own in the data directory of another user, with the remedy. */
+export function rootProblem(dataDir: string): string | undefined {
+  const path = filesOfRoot(dataDir).find(isOpenedAtStart);
+  if (path === undefined) return undefined;
+  const { uid, gid } = statSync(dataDir);
+  return `${path} belongs to root: a member that runs as user ${uid} needs chown -R ${uid}:${gid} on ${dataDir}`;
+}
+
+function isOpenedAtStart(path: string): boolean {
+  return [OPENED, LISTED].some((names) => names.test(basename(path)));
+}
+
 /** Root's files in a directory of another user. Root itself would not notice them. */
-export function filesOfRoot(directory: string): readonly string[] {
+function filesOfRoot(directory: string): readonly string[] {
   if (process.getuid?.() !== 0 || !statSync(directory, { throwIfNoEntry: false })?.uid) return [];
   return pathsIn(directory).filter((path) => ownerOf(path) === 0);
 }
@@ -26,7 +42,12 @@ export function filesOfRoot(directory: string): readonly string[] {
 /** Gives the files that root has written in a directory to the owner of that directory. */
 export function returnToOwner(directory: string): void {
   const { uid, gid } = statSync(directory);
-  for (const path of filesOfRoot(directory)) lchownSync(path, uid, gid);
+  try {
+    for (const path of filesOfRoot(directory)) lchownSync(path, uid, gid);
+  } catch (error) {
+    // In a container, root may lack this capability. The member's start then names the remedy.
+    if (!hasCode(error, 'EPERM')) throw error;
+  }
 }
 
 /** A directory and everything below it that can be listed, without following links. */

@@ -33,6 +33,20 @@ describe.runIf(process.getuid?.() === 0 && CAN_RUN_UNPRIVILEGED)('a data directo
     expect(stderr).not.toMatch(/empty data directory|damaged/);
   });
 
+  it('is not blamed for a foreign file that no start opens', () => {
+    sh('chown -R 0:0 .; install -o 1234 -m 600 /dev/null member/snap/db.bak');
+    const check = [process.execPath, PROGRAMS.etcdutl, 'check', `--data-dir=${server.dataDir}`];
+    const { stdout } = runUnprivileged(check);
+    expect(stdout).toContain('would start');
+    expect(stdout).not.toContain('chown');
+  });
+
+  it('gets a warning when root restores into it', () => {
+    const output = sh(`${etcdutl} snapshot save s.db --data-dir=.; install -d -o 1234 new
+      ${etcdutl} snapshot restore s.db --data-dir=new 2>&1; rm -r s.db new`);
+    expect(output).toMatch(/new\/member belongs to root.*chown -R 1234/);
+  });
+
   it('keeps its owner when root defragments it', () => {
     expect(sh(`chown -R 1234:1234 .; ${etcdutl} defrag --data-dir=.; find . -uid 0`)).toBe('');
   });

@@ -292,7 +292,10 @@ export async function refuseIfReplaced(
 
 /** Whether there is a store, whatever its state. */
 export async function hasStore(directory: string): Promise<boolean> {
-  const names = await readdir(directory).catch(() => []);
+  const names = await readdir(directory).catch((error: unknown) => {
+    if (codeOf(error) === 'EACCES') throw error;
+    return [];
+  });
   return names.some((name) => name === CURRENT || GENERATION_NAME.test(name));
 }
 
