@@ -32,15 +32,13 @@ export function buildSecurity(
 ): ConfigSecurity {
   const versions = [values.text('tls-min-version'), values.text('tls-max-version')] as const;
   const tls = parseTlsRange(...versions, values.list('cipher-suites'));
-  const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls, listenConsoleUrls } = urls;
-  const clientUrls = [listenClientUrls, listenClientHttpUrls, listenMetricsUrls, listenConsoleUrls];
   const clientTls = readClientTls(values);
   const peerTls = readPeerTls(values);
   const selfSignedCertValidityYears = values.count('self-signed-cert-validity');
   if (selfSignedCertValidityYears === 0 && (clientTls.auto || peerTls.auto)) {
     throw new ConfigError('selfSignedCertValidity is invalid,it should be greater than 0');
   }
-  checkTls(clientTls, clientUrls.flat().some(isSecure), notes);
+  checkTls(clientTls, usesClientTls(urls), notes);
   checkTls(peerTls, peerTls.auto || peerTls.certFile + peerTls.keyFile !== '', notes);
   checkClientUrls(urls, clientTls, notes);
   checkPeerUrls(urls.listenPeerUrls, peerTls, notes);
@@ -57,6 +55,16 @@ export function buildSecurity(
     bcryptCost: readBcryptCost(values.count('bcrypt-cost'), notes),
     authTokenTtlSeconds: values.count('auth-token-ttl'),
   };
+}
+
+/** Whether any listener needs the certificates of the client side. */
+export function usesClientTls(
+  urls: Pick<ConfigUrls, `listen${'Client' | 'ClientHttp' | 'Metrics' | 'Console'}Urls`>,
+): boolean {
+  const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls, listenConsoleUrls } = urls;
+  return [listenClientUrls, listenClientHttpUrls, listenMetricsUrls, listenConsoleUrls]
+    .flat()
+    .some(isSecure);
 }
 
 function readClientTls(values: FlagValues): TlsConfig {

@@ -109,7 +109,7 @@ it('checks settings and a directory without changing it', async () => {
     [[], 'add --enable-v2'],
     [['--proxy=on'], '--proxy was removed'],
     [['--nothing'], 'not defined: -nothing'],
-    [['--enable-v2', '--trusted-ca-file=/dev/null'], '/dev/null: '],
+    [['--enable-v2', '--peer-trusted-ca-file=/dev/null'], '/dev/null: '],
   ] as const) {
     const { status, stdout } = await check(...flags);
     expect([status, stdout]).toEqual([1, expect.stringMatching(`refused: .*${cause}`)]);

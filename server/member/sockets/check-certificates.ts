@@ -10,11 +10,22 @@ import {
   sameSubjectProblem,
 } from '../../../lib/process/tls-problems.ts';
 import type { ServerConfig, TlsConfig } from '../../config/config.ts';
+import { usesClientTls } from '../../config/config-security.ts';
 import { ListenError } from '../../listen/listen-error.ts';
 
 /** Throws for a file that cannot be used; returns warnings about certificates to reissue. */
-export function checkCertificates({ clientTls, peerTls }: ServerConfig): readonly string[] {
-  return [...new Set([...checkSide(clientTls), ...checkSide(peerTls)])];
+export function checkCertificates(config: ServerConfig): readonly string[] {
+  return [...new Set([...checkClientSide(config), ...checkSide(config.peerTls)])];
+}
+
+/** etcd: starts without reading the files if no listener needs them. */
+function checkClientSide(config: ServerConfig): readonly string[] {
+  try {
+    return checkSide(config.clientTls);
+  } catch (error) {
+    if (usesClientTls(config)) throw error;
+    return [`TLS is not in use, and its files are invalid: ${messageOf(error)}`];
+  }
 }
 
 function checkSide(tls: TlsConfig): readonly string[] {

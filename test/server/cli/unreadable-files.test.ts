@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { PROGRAMS } from '../../support/programs.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 import { CAN_RUN_UNPRIVILEGED, runUnprivileged } from '../../support/unprivileged.ts';
 
 it.runIf(CAN_RUN_UNPRIVILEGED).each([
@@ -29,4 +30,11 @@ it.runIf(CAN_RUN_UNPRIVILEGED).each([
   expect(status).toBe(1);
   expect(stderr).toContain(`${key}: ${isAdvised ? 'permission denied' : 'no such file'}`);
   expect(/runs as user \d+: .*chown.*runAsUser/.test(stderr)).toBe(isAdvised);
+});
+
+it('starts with missing TLS files that no listener needs, as etcd does', async () => {
+  const flags = ['cert-file', 'key-file', 'trusted-ca-file'].map((name) => `--${name}=/missing`);
+  const server = await ServerProcess.start(flags);
+  onTestFinished(() => server.remove());
+  await expect.poll(() => server.output).toContain('TLS is not in use');
 });
