@@ -7,20 +7,21 @@ export type ChildEnd =
 
 /**
  * Runs a command with our output and extra variables. It gets no stdin, which we may be reading.
- * The `forwarded` signals go to the command instead of ending this process.
+ * One that `standsIn` for this process does get stdin, and also our SIGINT and SIGTERM.
  */
 export async function runChild(
   command: readonly string[],
   environment: Readonly<Record<string, string>>,
-  forwarded: readonly NodeJS.Signals[] = [],
+  { standsIn = false }: { readonly standsIn?: boolean } = {},
 ): Promise<ChildEnd> {
   const { spawn } = await import('node:child_process');
   return await new Promise((resolve) => {
     const [file = '', ...args] = command;
     const child = spawn(file, args, {
-      stdio: ['ignore', 'inherit', 'inherit'],
+      stdio: [standsIn ? 'inherit' : 'ignore', 'inherit', 'inherit'],
       env: { ...process.env, ...environment },
     });
+    const forwarded: readonly NodeJS.Signals[] = standsIn ? ['SIGINT', 'SIGTERM'] : [];
     for (const signal of forwarded) process.on(signal, () => child.kill(signal));
     child.once('error', (error) => {
       resolve({ kind: 'failed', reason: startFailure(file, error) });

@@ -23,7 +23,7 @@ export async function runEtcdutl(
     ...given.map((name) => `--${name}=${flags.shown(name)}`),
     ...['--', ...args],
   ];
-  const end = await runChild(line, {}, ['SIGINT', 'SIGTERM']);
+  const end = await runChild(line, {}, { standsIn: true });
   if (end.kind === 'failed') throw new ExitError(Exit.error, end.reason);
   if (end.exitCode !== 0) throw new SilentExit(end.exitCode);
 }

@@ -1,5 +1,6 @@
 // etcdctl still runs the commands that etcd 3.6 moved to etcdutl. A failure breaks backup and
 // recovery scripts that were written for etcd 3.5.
+import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { ServerProcess } from '../support/server-process.ts';
@@ -17,6 +18,8 @@ it('checks and restores a snapshot, and defragments a directory, with a warning'
   const status = await etcdctl.run(['-w', 'json', 'snapshot', 'status', 'a b.db']);
   expect(JSON.parse(status.stdout)).toHaveProperty('totalSize');
   expect(status.stderr).toBe('Deprecated: Use `etcdutl snapshot status` instead.\n\n');
+  const piped = `${etcdctl.commandLine} -w json snapshot status /dev/stdin <'a b.db' 2>/dev/null`;
+  expect(String(execSync(piped, { cwd: etcdctl.directory }))).toBe(status.stdout);
 
   const flags = ['--name', 'b', '--initial-cluster=b=http://localhost:2380', '--skip-hash-check'];
   expect((await etcdctl.run(['snapshot', 'restore', 'a b.db', ...flags])).status).toBe(0);
