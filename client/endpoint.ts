@@ -36,11 +36,12 @@ const SCHEMES: Readonly<Record<string, { readonly unix: boolean; readonly tls: E
 
 /** Throws ClientError for a malformed endpoint. */
 export function parseEndpoint(text: string): Endpoint {
-  const match = /^([a-z]+):(?:\/\/)?(.*)$/.exec(text);
-  const scheme = match?.[1] === undefined ? undefined : SCHEMES[match[1]];
+  const match = /^([a-z]+):(?:\/\/)?(.*)$/i.exec(text);
+  const scheme = match?.[1] === undefined ? undefined : SCHEMES[match[1].toLowerCase()];
   if (scheme === undefined) return network(text, text, 'optional');
   const rest = match?.[2] ?? '';
-  if (!scheme.unix) return network(text, rest.replace(/\/.*$/, ''), scheme.tls);
+  // Go's client takes only the host and the port of a URL.
+  if (!scheme.unix) return network(text, rest.replace(/^[^/?#]*@|[/?#].*$/g, ''), scheme.tls);
   if (rest === '') throw bad(text);
   const place = { path: rest };
   return { text, place, target: `unix:${rest}`, authority: 'localhost', tls: scheme.tls };

@@ -6,13 +6,7 @@ import type { Invocation } from '../lib/command-line/command.ts';
 import { Exit } from '../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../lib/command-line/flag-set.ts';
 import { clientCall } from './failure.ts';
-import {
-  type ClientSettings,
-  endpointsOf,
-  givenEndpoints,
-  openClient,
-  timeoutOf,
-} from './global-flags.ts';
+import { type ClientSettings, endpointsOf, openClient, timeoutOf } from './global-flags.ts';
 
 export const CLUSTER_FLAG: FlagSpec = {
   name: 'cluster',
@@ -27,7 +21,8 @@ export async function endpointsToAsk(
   settings: ClientSettings,
 ): Promise<readonly string[]> {
   const { flags } = invocation;
-  if (!flags.bool('cluster')) return givenEndpoints(flags);
+  // etcd: an empty entry fails here, so that an unset variable leaves no member unchecked.
+  if (!flags.bool('cluster')) return flags.list('endpoints').map((entry) => entry.trim());
   const client = await openClient(settings, await endpointsOf(invocation));
   try {
     const { members } = await clientCall(

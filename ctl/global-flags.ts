@@ -130,11 +130,10 @@ export function timeoutOf({ flags }: Invocation): { readonly timeoutMs: number }
   return { timeoutMs: flags.durationMs('command-timeout') };
 }
 
-/** The entries of --endpoints. Empty ones are dropped, since scripts leave trailing commas. */
-export function givenEndpoints(flags: FlagSet): readonly string[] {
+/** The entries of --endpoints. Empty ones are dropped: trailing commas, or unset variables. */
+function givenEndpoints(flags: FlagSet): readonly string[] {
   const entries = flags.list('endpoints').map((entry) => entry.trim());
-  const endpoints = entries.filter((entry) => entry !== '');
-  // A list of only empty entries must fail, or a health check would pass without checking.
+  const endpoints = entries.filter((entry) => !/^(?:https?:\/\/)?$/.test(entry));
   return endpoints.length > 0 ? endpoints : entries;
 }
 

@@ -14,7 +14,8 @@ it.each([
   [':PORT', 'endpoint status'],
   ['http://[127.0.0.1]:PORT', 'member list'],
   ['127.0.0.1:PORT,', 'member list'],
-  ['127.0.0.1:PORT, ', 'endpoint status'],
+  ['127.0.0.1:PORT, http://', 'member list'],
+  ['HTTP://user:secret@127.0.0.1:PORT?x', 'member list'],
 ])('reaches the member at "%s" for %s', async (form, command) => {
   const endpoints = form.replace('PORT', String(server.clientPort));
   const flags = [`--endpoints=${endpoints}`, '--dial-timeout=1m', '--command-timeout=1m'];
@@ -22,6 +23,8 @@ it.each([
   expect([status, stderr]).toEqual([0, '']);
 });
 
-it('calls no empty list healthy', async () => {
-  expect((await etcdctl.run(['--endpoints=,', 'endpoint', 'health'])).status).not.toBe(0);
+it('calls no list with an empty entry healthy', async () => {
+  expect(
+    (await etcdctl.run([`--endpoints=${server.endpoint},`, 'endpoint', 'health'])).status,
+  ).not.toBe(0);
 });
