@@ -21,12 +21,11 @@ export function ownerProblem({ dataDir, member, wal }: DataPaths): string | unde
         `run chown -R ${uid}:${gid} on ${folders}, or run it as the owner`;
 }
 
-/** Tells root of a file of its own in the data directory of another user, with the remedy. */
+/** Tells root of its own files in the data directory of another user, with the remedy. */
 export function rootProblem(dataDir: string): string | undefined {
-  const path = filesOfRoot(dataDir).find(isOpenedAtStart);
-  if (path === undefined) return undefined;
+  if (!filesOfRoot(dataDir).some(isOpenedAtStart)) return undefined;
   const { uid, gid } = statSync(dataDir);
-  return `${path} belongs to root: a member that runs as user ${uid} needs chown -R ${uid}:${gid} on ${dataDir}`;
+  return `some files belong to root: a member that runs as user ${uid} needs chown -R ${uid}:${gid} on ${dataDir}`;
 }
 
 function isOpenedAtStart(path: string): boolean {

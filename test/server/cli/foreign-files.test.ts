@@ -44,7 +44,7 @@ describe.runIf(process.getuid?.() === 0 && CAN_RUN_UNPRIVILEGED)('a data directo
   it('gets a warning when root restores into it', () => {
     const output = sh(`${etcdutl} snapshot save s.db --data-dir=.; install -d -o 1234 new
       ${etcdutl} snapshot restore s.db --data-dir=new 2>&1; rm -r s.db new`);
-    expect(output).toMatch(/new\/member belongs to root.*chown -R 1234/);
+    expect(output).toMatch(/files belong to root.*chown -R 1234/);
   });
 
   it('keeps its owner when root defragments it', () => {
@@ -53,8 +53,6 @@ describe.runIf(process.getuid?.() === 0 && CAN_RUN_UNPRIVILEGED)('a data directo
 
   it("is checked for root's files", () => {
     sh('chown -R 1234:1234 .; chown 0 member/rocks/CURRENT');
-    expect(sh(`${etcdutl} check --data-dir="$PWD"`)).toMatch(
-      /CURRENT belongs to root.*chown -R 1234/,
-    );
+    expect(sh(`${etcdutl} check --data-dir="$PWD"`)).toMatch(/files belong to root.*chown -R 1234/);
   });
 });
