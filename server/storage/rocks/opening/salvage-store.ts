@@ -128,10 +128,7 @@ function extentOf(
   };
 }
 
-async function openReadable(
-  directory: string,
-  { blanked, dropped }: Losses,
-): Promise<Generation> {
+async function openReadable(directory: string, { blanked, dropped }: Losses): Promise<Generation> {
   const drop = (table: DroppedTable): Promise<void> => {
     dropped.push(table);
     return dropTable(directory, table);

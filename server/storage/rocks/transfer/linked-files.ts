@@ -27,10 +27,7 @@ export class LinkedFiles {
   }
 
   /** If it throws, it has not called `onView`. */
-  static async open(
-    { store, signal, onView }: ViewOptions,
-    logger?: Logger,
-  ): Promise<LinkedFiles> {
+  static async open({ store, signal, onView }: ViewOptions, logger?: Logger): Promise<LinkedFiles> {
     if (store.hasOldLayout) throw new Error('the store has an old format');
     // The tables are sent unchanged, so they must not hold deleted records.
     const { garbage } = store;
