@@ -77,6 +77,8 @@ it('joins although it is killed at each step of a transfer of files', () =>
     await write(first, 280, noise);
     await write(first, 2, noise);
     await compact(first);
+    // At the revision of a compaction, only the member that ran it has that compaction's hash.
+    await first.client.kv.put('after', 'the compaction');
     for (const point of ['transferAfterFiles', 'transferAfterVerify']) {
       const env = { GOFAIL_FAILPOINTS: `${point}=panic` };
       const learner = await cluster.create({ name: point, hasFailpoints: true, env });
