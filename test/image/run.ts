@@ -103,7 +103,7 @@ async function checkImage(archive: string): Promise<void> {
 
 /** Node.js exports another version of zstd, which the dynamic linker would prefer. */
 function checkOwnZstd(root: string, config: Config): void {
-  const traced = withVariables(config, { LD_DEBUG: 'bindings', LD_BIND_NOW: '1' });
+  const traced = withVariables(config, { LD_DEBUG: 'bindings' });
   const command = inside(root, traced, ['/usr/local/bin/etcdutl', 'version']);
   const { stderr } = spawnSync('unshare', command, { encoding: 'utf8', maxBuffer: 2 ** 28 });
   const bindings = /binding file \S*rocksdb\S*\.node \S+ to \S*bin\/node .*symbol `(\w+)'/g;
