@@ -8,7 +8,11 @@ import { expect, it } from 'vitest';
 import { TestCluster } from '../support/cluster.ts';
 import { flipBit } from '../support/faulty-disk.ts';
 import { Pods } from '../support/pods.ts';
+import { builtRelease } from '../support/releases.ts';
 import { retried, until } from '../support/until.ts';
+
+// The first build takes minutes on a busy machine, which must not count towards a test's limit.
+await builtRelease('0.3.0');
 
 const MIB = 2 ** 20;
 const PATIENT = { timeoutMs: 120_000 };

@@ -4,7 +4,11 @@ import { expect, it } from 'vitest';
 import { EtcdClient, readTlsFiles } from '../../client/index.ts';
 import { TestCluster } from './cluster.ts';
 import { TLS_FILES } from './cluster-member.ts';
+import { builtRelease, debianEtcd } from './releases.ts';
 import { retried, until, withTimeout } from './until.ts';
+
+// The first build takes minutes on a busy machine, which must not count towards a test's limit.
+await Promise.all([builtRelease('0.3.0'), debianEtcd()]);
 
 const isRoot = process.getuid?.() === 0;
 
