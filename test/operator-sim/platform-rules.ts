@@ -46,7 +46,7 @@ export class PlatformRules {
       );
       if (!etcd.healthyVoters().some(({ name }) => name === action.name)) return;
       this.checkStop(action.name, 'the operator');
-      this.#stoppedAtMs.set(action.name, nowMs);
+      if (!this.#isDrainedUnseen(action.name)) this.#stoppedAtMs.set(action.name, nowMs);
     }
     if (action.kind === 'moveLeader') {
       this.#count(`moving leadership to ${action.targetId}`, TRANSFERS_MAX);
@@ -93,6 +93,15 @@ export class PlatformRules {
         throw new Violation(`AllHealthy while ${well} of ${spec.replicas} members are well`);
       }
     };
+  }
+
+  /**
+   * True if a drain is waiting to evict this member, and the operator may not read Nodes. Nothing
+   * shows the drain then, and the member is down for as long whether a roll or the drain stops it.
+   */
+  #isDrainedUnseen(name: string): boolean {
+    const world = this.#world;
+    return !world.mayReadNodes && world.draining.has(world.nodeOf(name));
   }
 
   #checkLeaving(name: string, reason: string | undefined): void {

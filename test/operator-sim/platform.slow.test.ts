@@ -13,6 +13,14 @@ it.each(seedsOr(1, 40))(
   },
 );
 
+it.each([70_338, 70_586])(
+  'keeps writes going when a roll meets a drain that it cannot see: seed %i',
+  { timeout: 120_000 },
+  (seed) => {
+    runPlatformHistory(seed);
+  },
+);
+
 it('tries the new Pod first if a quota grows long after a refusal', { timeout: 120_000 }, () => {
   runPlatformHistory(70_368);
 });
