@@ -17,8 +17,13 @@ export const KEYS_MS_MAX = 305_000;
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** A server may be silent for this long while it verifies and joins the parts of a large file. */
 export const SILENCE_TIMEOUT_MS = 120_000;
-/** Each may wait for a timeout. After broken connections, AWS's pauses add up to about a second. */
+/** Attempts of a request, and connections of a download. Each may wait for a timeout. */
 export const ATTEMPTS_MAX = 6;
+/**
+ * The pause before the first retry, which then doubles. With the SDK's own pauses, a request
+ * outlasts an outage of six seconds, and one to a closed port fails within eight.
+ */
+export const S3_RETRY_MS = 200;
 
 /** A temporary file that has not grown for a day has been abandoned. */
 export const PART_IDLE_MS_MAX = 86_400_000;

@@ -1,6 +1,7 @@
 // A bucket in S3 or an S3-compatible server. Files are never overwritten: the name is checked
 // first, and the write is also conditional on servers that support it.
 
+import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
 import {
   AbortMultipartUploadCommand,
@@ -26,6 +27,7 @@ import {
 import { checkedBytes, ownMark } from './checked-bytes.ts';
 import { PART_BYTES_MIN, PARTS_AT_ONCE, PARTS_MAX, SMALL_PART_BYTES } from './limits.ts';
 import { openClient } from './s3-client.ts';
+import { resumable } from './s3-download.ts';
 import { explained, is, isDenied } from './s3-error.ts';
 
 /** Equivalent statuses and error codes of different servers. */
@@ -43,6 +45,7 @@ type UploadParams = Pick<
 
 export class S3Bucket implements Bucket {
   readonly #place: BucketPlace;
+  readonly #closing: AbortController = new AbortController();
   #opened: S3Client | undefined;
   /** Triggers a reload, since the key files may have been updated. */
   #wereKeysRefused = false;
@@ -52,11 +55,13 @@ export class S3Bucket implements Bucket {
   constructor(place: BucketPlace) {
     this.#place = place;
     this.#opened = undefined;
+    // Every request that waits for a retry listens.
+    setMaxListeners(0, this.#closing.signal);
   }
 
   /** Created lazily, so that a missing CA file fails the operation rather than the program. */
   async #client(): Promise<S3Client> {
-    this.#opened ??= openClient(this.#place);
+    this.#opened ??= openClient(this.#place, this.#closing.signal);
     if (this.#wereKeysRefused) await this.#opened.config.credentials({ forceRefresh: true });
     this.#wereKeysRefused = false;
     return this.#opened;
@@ -87,9 +92,16 @@ export class S3Bucket implements Bucket {
 
   async read(name: string): Promise<Readable> {
     try {
-      const { Body } = await (await this.#client()).send(new GetObjectCommand(this.#key(name)));
-      if (Body instanceof Readable) return Body;
-      throw new BucketError('damaged', `${name} has no content`);
+      const [key, client] = [this.#key(name), await this.#client()];
+      const { Body, ETag } = await client.send(new GetObjectCommand(key));
+      if (!(Body instanceof Readable)) throw new BucketError('damaged', `${name} has no content`);
+      return resumable({
+        body: Body,
+        etag: ETag,
+        get: (rest) => client.send(new GetObjectCommand({ ...key, ...rest })),
+        explain: (error) => this.#explained(error, name),
+        closed: this.#closing.signal,
+      });
     } catch (error) {
       if (!isFree(error)) throw this.#explained(error, name);
       throw new BucketError('missing', `there is no ${name} in ${this.#text}`, { cause: error });
@@ -131,6 +143,7 @@ export class S3Bucket implements Bucket {
   }
 
   close(): void {
+    this.#closing.abort();
     this.#opened?.destroy();
   }
 

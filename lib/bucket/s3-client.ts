@@ -5,15 +5,23 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { BucketOptions } from '../base/bucket-options.ts';
+import { sleep } from '../process/real-timers.ts';
 import { BucketError } from './bucket.ts';
-import { ATTEMPTS_MAX, CONNECT_TIMEOUT_MS, KEYS_MS_MAX, SILENCE_TIMEOUT_MS } from './limits.ts';
+import {
+  ATTEMPTS_MAX,
+  CONNECT_TIMEOUT_MS,
+  KEYS_MS_MAX,
+  S3_RETRY_MS,
+  SILENCE_TIMEOUT_MS,
+} from './limits.ts';
 import { noteOperation } from './s3-error.ts';
 import { openAgent } from './store-agent.ts';
 
 /** Servers other than Amazon's mostly have no regions, and expect this one in signatures. */
 const DEFAULT_REGION = 'us-east-1';
 
-export function openClient(options: BucketOptions): S3Client {
+/** No request is retried once `closed` is aborted. */
+export function openClient(options: BucketOptions, closed: AbortSignal): S3Client {
   const { endpoint, caFile, keysDirectory, pathStyle = endpoint !== undefined } = options;
   if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && URL.canParse(endpoint))) {
     const shown = JSON.stringify(endpoint);
@@ -50,7 +58,28 @@ export function openClient(options: BucketOptions): S3Client {
         }),
     { step: 'initialize' },
   );
+  pauseBeforeRetries(client, closed);
   return client;
+}
+
+/**
+ * The SDK decides whether to retry, but its pauses add up to about a second. No option of the
+ * client lengthens them, and its retry strategies are in a package that we do not depend on.
+ */
+function pauseBeforeRetries(client: S3Client, closed: AbortSignal): void {
+  client.middlewareStack.add(
+    // The outer function runs once for each request, and the inner one for each attempt.
+    (next) => {
+      let attempts = 0;
+      return async (args) => {
+        const retries = attempts++;
+        if (retries > 0)
+          await sleep(S3_RETRY_MS * 2 ** (retries - 1), undefined, { signal: closed });
+        return await next(args);
+      };
+    },
+    { step: 'finalizeRequest', priority: 'low' },
+  );
 }
 
 /** Undefined leaves it to the library, which also reads AWS's configuration file. */

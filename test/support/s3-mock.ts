@@ -56,6 +56,10 @@ export class S3Mock {
     `<IsTruncated>${isTruncated}</IsTruncated>${isTruncated ? tag('NextContinuationToken', token) : ''}`;
   /** Whether to close the connection in place of this answer, after the work is done. */
   losesAnswer: (request: S3Request) => boolean = () => false;
+  /** After how many bytes of this answer's body the connection is closed, if at all. */
+  cutsAnswerAt: (request: S3Request) => number | undefined = () => undefined;
+  /** Without this it answers a request for a range with the whole object. */
+  hasRanges = true;
   readonly #server: Server;
   readonly #scheme: string;
 
@@ -67,8 +71,11 @@ export class S3Mock {
       if (request === undefined) return;
       this.requests.push(request);
       const { status = 200, headers = {}, body } = this.#answer(request);
-      if (this.losesAnswer(request)) response.destroy();
-      else response.writeHead(status, headers).end(body);
+      if (this.losesAnswer(request)) return void response.destroy();
+      const cutAt = this.cutsAnswerAt(request);
+      response.writeHead(status, headers);
+      if (cutAt === undefined) response.end(body);
+      else response.write(Buffer.from(body ?? '').subarray(0, cutAt), () => response.destroy());
     });
   }
 
@@ -133,11 +140,19 @@ export class S3Mock {
         return { status: 204 };
       default:
         if (stored === undefined) return refusal(404, 'NoSuchKey');
-        return {
-          headers: { 'content-length': stored.bytes.length, 'x-amz-meta-sha256': stored.sha256 },
-          body: stored.bytes,
-        };
+        return this.#download(stored, headers);
     }
+  }
+
+  #download({ bytes, sha256 }: StoredObject, asked: IncomingHttpHeaders): Answer {
+    const etag = `"${sha256}"`;
+    if ((asked['if-match'] ?? etag) !== etag) return refusal(412, 'PreconditionFailed');
+    const from = this.hasRanges ? /^bytes=(\d+)-$/.exec(asked.range ?? '')?.[1] : undefined;
+    const body = bytes.subarray(Number(from ?? 0));
+    const headers = { etag, 'content-length': body.length, 'x-amz-meta-sha256': sha256 };
+    if (from === undefined) return { headers, body };
+    const range = `bytes ${from}-${bytes.length - 1}/${bytes.length}`;
+    return { status: 206, headers: { ...headers, 'content-range': range }, body };
   }
 
   #list(query: URLSearchParams): Answer {

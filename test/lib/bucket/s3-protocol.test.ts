@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { BucketOptions } from '../../../lib/base/bucket-options.ts';
 import type { Bucket, NewFile } from '../../../lib/bucket/bucket.ts';
@@ -76,6 +77,77 @@ it.each([
   await expect(bucket.put('a', fileOf(10))).rejects.toMatchObject({ failure: 'taken' });
   const puts = s3.requests.filter(({ operation }) => operation === 'PutObject');
   expect(puts.map(({ headers }) => headers['if-none-match'])).toEqual(sent);
+});
+
+describe('a request whose connections break', () => {
+  it('outlasts an outage of three seconds', async () => {
+    const bucket = await open();
+    let endMs: number | undefined;
+    s3.losesAnswer = () => {
+      endMs ??= performance.now() + 3000;
+      return performance.now() < endMs;
+    };
+    expect(await bucket.find('x')).toBeUndefined();
+  });
+
+  it('fails with the cause after six attempts, and retries no more once closed', async () => {
+    const [patient, closed] = [await open(), await open()];
+    const countOf = (key: string): number => s3.requests.filter((each) => each.key === key).length;
+    s3.losesAnswer = ({ key }) => {
+      if (key === 'p/closed') closed.close();
+      return true;
+    };
+    await Promise.all([
+      expect(patient.find('x')).rejects.toThrow(/^S3 HeadObject of .* failed: socket hang up$/),
+      expect(closed.find('closed')).rejects.toThrow('S3 HeadObject'),
+    ]);
+    expect([countOf('p/x'), countOf('p/closed')]).toEqual([6, 1]);
+  });
+});
+
+describe('a download whose connection breaks', () => {
+  const bytes = randomBytes(1_000_000);
+  const download = async (): Promise<Buffer> => await buffer(await (await open()).read('x'));
+
+  beforeEach(() => {
+    s3.objects.set('p/x', { bytes, sha256: 'first' });
+    s3.cutsAnswerAt = () => (s3.requests.length <= 2 ? 300_000 : undefined);
+  });
+
+  it('continues where it stopped', async () => {
+    expect((await download()).equals(bytes)).toBe(true);
+    expect(s3.requests).toHaveLength(3);
+  });
+
+  it('fails after six attempts', async () => {
+    s3.cutsAnswerAt = () => 10;
+    await expect(download()).rejects.toThrow('S3 GetObject of s3://backups/p/x failed: aborted');
+    expect(s3.requests).toHaveLength(6);
+  });
+
+  it('does not continue with another file of the same name', async () => {
+    s3.cutsAnswerAt = () => {
+      s3.objects.set('p/x', { bytes, sha256: 'second' });
+      return s3.requests.length === 1 ? 10 : undefined;
+    };
+    await expect(download()).rejects.toThrow('PreconditionFailed');
+  });
+
+  it('fails if the server ignores the range', async () => {
+    s3.hasRanges = false;
+    await expect(download()).rejects.toThrow('aborted');
+    expect(s3.requests).toHaveLength(2);
+  });
+
+  it('ends when the bucket is closed', async () => {
+    const bucket = await open();
+    s3.cutsAnswerAt = () => undefined;
+    s3.objects.set('p/x', { bytes: Buffer.alloc(MULTIPART_BYTES), sha256: '' });
+    const content = await bucket.read('x');
+    bucket.close();
+    await expect(buffer(content)).rejects.toThrow('aborted');
+    expect(s3.requests).toHaveLength(1);
+  });
 });
 
 describe('a listing', () => {

@@ -1,0 +1,53 @@
+// Continues a download from S3 whose connection breaks. The SDK retries a request only until the
+// headers of its response have arrived.
+
+import { PassThrough, Readable } from 'node:stream';
+import type { GetObjectCommandOutput, GetObjectRequest } from '@aws-sdk/client-s3';
+import { ATTEMPTS_MAX } from './limits.ts';
+import { noteOperation } from './s3-error.ts';
+
+export interface Download {
+  /** The body of the first response. */
+  readonly body: Readable;
+  readonly etag: string | undefined;
+  readonly get: (
+    rest: Pick<GetObjectRequest, 'Range' | 'IfMatch'>,
+  ) => Promise<GetObjectCommandOutput>;
+  /** Turns an error of the SDK into the one that the reader gets. */
+  readonly explain: (error: unknown) => unknown;
+  readonly closed: AbortSignal;
+}
+
+/** The whole object. Destroying the stream closes its connection. */
+export function resumable({ body, etag, get, explain, closed }: Download): Readable {
+  const whole = new PassThrough();
+  let [current, attempts, offset] = [body, 1, 0];
+  const resume = async (cause: Error): Promise<void> => {
+    noteOperation(cause, 'GetObject');
+    // Without an ETag, the rest could come from another file of the same name.
+    if (attempts++ === ATTEMPTS_MAX || etag === undefined || closed.aborted) throw cause;
+    const { Body, ContentRange = '' } = await get({ Range: `bytes=${offset}-`, IfMatch: etag });
+    if (!(Body instanceof Readable)) throw cause;
+    if (!whole.destroyed && ContentRange.startsWith(`bytes ${offset}-`)) return follow(Body);
+    Body.destroy();
+    throw cause;
+  };
+  const fail = (error: unknown): void => {
+    const explained = explain(error);
+    whole.destroy(explained instanceof Error ? explained : new Error(String(explained)));
+  };
+  const follow = (next: Readable): void => {
+    current = next;
+    next.pipe(whole);
+    next.on('data', (piece: Uint8Array) => {
+      offset += piece.length;
+    });
+    next.once('error', (cause) => {
+      next.unpipe(whole);
+      if (!whole.destroyed) resume(cause).catch(fail);
+    });
+  };
+  follow(body);
+  // The reader may not listen for errors yet, and finds one when it begins to read.
+  return whole.on('error', () => undefined).once('close', () => current.destroy());
+}
