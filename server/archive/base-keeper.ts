@@ -10,6 +10,7 @@ import {
   BASE_LOG_BYTES_MIN,
   BASE_RETRY_MS,
   DAMAGED_FILES_MAX,
+  VERIFY_FIRST_RETRY_MS,
   VERIFY_INTERVAL_MS,
   VERIFY_RETRY_MS,
 } from './limits.ts';
@@ -146,7 +147,9 @@ export class BaseKeeper {
     const verdict = await verifier.verify(base);
     // The next leader verifies it again.
     if (this.#isStopped || chain !== this.#adopted) return;
-    this.#verifyAfterMs = clock.monotonicMs() + VERIFY_RETRY_MS;
+    const isFirstFailure = verdict.kind === 'unknown' && metrics.isVerifyFailing.value === 0;
+    const pauseMs = isFirstFailure ? VERIFY_FIRST_RETRY_MS : VERIFY_RETRY_MS;
+    this.#verifyAfterMs = clock.monotonicMs() + pauseMs;
     metrics.isVerifyFailing.set(verdict.kind === 'verified' ? 0 : 1);
     metrics.isKeyMissing.set(verdict.kind === 'locked' ? 1 : 0);
     if (verdict.kind === 'verified') {

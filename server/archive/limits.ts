@@ -32,6 +32,8 @@ export const BASE_RETRY_MS = 60_000;
 
 /** Pause after a verification without a verdict: each attempt fetches the whole base. */
 export const VERIFY_RETRY_MS: number = 5 * 60 * 1000;
+/** The pause after the first such verification in a row, whose cause is often a short outage. */
+export const VERIFY_FIRST_RETRY_MS = 30_000;
 
 /** A verification that takes longer hangs, and holds up the next base: 8 GiB take minutes. */
 export const VERIFY_MS_MAX: number = 60 * 60 * 1000;

@@ -5,7 +5,11 @@ import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { BaseKeeper, type ChainBases } from '../../../server/archive/base-keeper.ts';
-import { BASE_RETRY_MS, VERIFY_RETRY_MS } from '../../../server/archive/limits.ts';
+import {
+  BASE_RETRY_MS,
+  VERIFY_FIRST_RETRY_MS,
+  VERIFY_RETRY_MS,
+} from '../../../server/archive/limits.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
 import type { Verdict } from '../../../server/archive/verify-base.ts';
 import { MemoryBucket } from '../../support/memory-bucket.ts';
@@ -57,11 +61,13 @@ it('replaces a damaged base after a pause', async () => {
   expect(await after(VERIFY_RETRY_MS)).toBe('2 files, 2 attempts, verified');
 });
 
-it('keeps a base that it could not verify, and retries', async () => {
-  const after = leader(['unknown', 'verified']);
+it('keeps a base that it could not verify, and retries soon and then rarely', async () => {
+  const after = leader(['unknown', 'unknown', 'verified']);
   expect(await after(1)).toBe('2 files, 1 attempts');
-  expect(await after(VERIFY_RETRY_MS - 1)).toBe('2 files, 1 attempts');
-  expect(await after(1)).toBe('2 files, 2 attempts, verified');
+  expect(await after(VERIFY_FIRST_RETRY_MS - 1)).toBe('2 files, 1 attempts');
+  expect(await after(1)).toBe('2 files, 2 attempts');
+  expect(await after(VERIFY_RETRY_MS - 1)).toBe('2 files, 2 attempts');
+  expect(await after(1)).toBe('2 files, 3 attempts, verified');
 });
 
 it('verifies the base that the leader before it left', async () => {
