@@ -29,6 +29,14 @@ const FILES = {
 /** Only a store with many keys has one. */
 const CHECKPOINT = [/index\.image$/, 5000];
 
+export async function runRepairAtStart(tally: Tally): Promise<void> {
+  for (const role of ['leader', 'follower']) {
+    await tally.run(`a ${role} repairs its store at start`, () =>
+      TestCluster.run({ args: [] }, async (cluster) => (await atStart(cluster, role)) ?? ''),
+    );
+  }
+}
+
 export async function runDamagedDisks(tally: Tally): Promise<void> {
   const check = (name: string, flags: string[], body) =>
     tally.run(name, () =>
@@ -36,7 +44,6 @@ export async function runDamagedDisks(tally: Tally): Promise<void> {
     );
   for (const role of ['leader', 'follower']) {
     await check(`a running ${role} repairs each kind of file`, [], (c) => whileRunning(c, role));
-    await check(`a ${role} repairs its store at start`, [], (c) => atStart(c, role));
   }
   await check('a damaged index checkpoint is set aside', ['--max-txn-ops=1000'], inCheckpoint);
   await check('one command replaces a member with a damaged log', [], replaceMember);

@@ -15,7 +15,7 @@ import { holdingLease, inRole, LEASE_SECONDS, renew, underLoad } from './disk-ri
 
 const LONGER_THAN_LEASE_MS = (LEASE_SECONDS + 2) * 1000;
 
-export async function runHungDisks(tally: Tally): Promise<void> {
+export async function runOneHungDisk(tally: Tally): Promise<void> {
   for (const kind of ['pool', 'write']) {
     await tally.run(`the others go on when one disk hangs (${kind})`, () =>
       TestCluster.run({ size: 3, hasFaultyDisk: true }, async (cluster) => {
@@ -27,6 +27,11 @@ export async function runHungDisks(tally: Tally): Promise<void> {
         );
       }),
     );
+  }
+}
+
+export async function runHungDisks(tally: Tally): Promise<void> {
+  for (const kind of ['pool', 'write']) {
     await tally.run(`all disks hang, and nothing changes (${kind})`, () =>
       TestCluster.run({ size: 3, hasFaultyDisk: true }, (cluster) => hangAll(cluster, kind)),
     );

@@ -22,14 +22,17 @@ export async function runLeases(tally: Tally): Promise<void> {
   await tally.runBeside('keep-alives pass between members of ours and of etcd', () =>
     TestCluster.run({}, betweenKinds),
   );
-  await tally.runBeside('leases kept alive through followers outlive their leaders', () =>
-    TestCluster.run({}, keptAlive),
-  );
   for (const end of ['killed', 'stopped', 'moved'] as const) {
     await tally.runBeside(`a lease ends in its time, its leader ${end}`, () =>
       TestCluster.run({}, (cluster) => leftAlone(cluster, end)),
     );
   }
+}
+
+export async function runKeptLeases(tally: Tally): Promise<void> {
+  await tally.run('leases kept alive through followers outlive their leaders', () =>
+    TestCluster.run({}, keptAlive),
+  );
 }
 
 async function keptAlive(cluster: TestCluster): Promise<string> {

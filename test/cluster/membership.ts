@@ -17,15 +17,18 @@ const END_TIMEOUT_MS = 20_000;
 const UNKNOWN_ID = 0x1234n;
 const UNUSED_URL = 'http://127.0.0.1:1';
 
+export async function runGrowth(tally: Tally): Promise<void> {
+  await tally.run('grow from one to five and shrink to one, under load', () =>
+    TestCluster.run({}, growAndShrink),
+  );
+}
+
 export async function runMembership(tally: Tally): Promise<void> {
   for (const kind of ['ours', 'etcd'] as const) {
     await tally.runBeside(`refusals of ${kind}`, () =>
       TestCluster.run({}, (cluster) => refusals(cluster, kind)),
     );
   }
-  await tally.runBeside('grow from one to five and shrink to one, under load', () =>
-    TestCluster.run({}, growAndShrink),
-  );
   await tally.runBeside('a member on new addresses is found again', () =>
     TestCluster.run({}, changeAddress),
   );

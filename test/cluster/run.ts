@@ -3,11 +3,11 @@
 import { runSuite } from '../support/suite.ts';
 import { runArchive } from './archive.ts';
 import { runBulk } from './bulk.ts';
-import { runDamagedDisks } from './damaged-disks.ts';
+import { runDamagedDisks, runRepairAtStart } from './damaged-disks.ts';
 import { runFailover } from './failover.ts';
-import { runHungDisks } from './hung-disks.ts';
-import { runLeases } from './leases.ts';
-import { runMembership } from './membership.ts';
+import { runHungDisks, runOneHungDisk } from './hung-disks.ts';
+import { runKeptLeases, runLeases } from './leases.ts';
+import { runGrowth, runMembership } from './membership.ts';
 import { runMildFaults } from './mild-faults.ts';
 import { runMixed, runSwap } from './mixed.ts';
 import { runPartitions } from './partitions.ts';
@@ -43,15 +43,32 @@ const PARTS = {
   archive: runArchive,
 };
 
+/** Checks whose leases and deadlines are missed beside other clusters, with the part of each. */
+const ALONE = [
+  ['repair-at-start', 'damaged-disks', runRepairAtStart],
+  ['growth', 'membership', runGrowth],
+  ['one-hung-disk', 'hung-disks', runOneHungDisk],
+  ['kept-leases', 'leases', runKeptLeases],
+] as const;
+
 await runSuite({
   title: 'clusters',
   // The parts mostly wait for elections and leases.
   lanes: 3,
   shares: 2,
-  parts: Object.entries(PARTS).map(([name, run]) => ({
-    name,
-    run,
-    file: `test/cluster/${name === 'swap' ? 'mixed' : name}.ts`,
-    isAlone: name === 'failover',
-  })),
+  parts: [
+    ...Object.entries(PARTS).map(([name, run]) => ({
+      name,
+      run,
+      file: `test/cluster/${name === 'swap' ? 'mixed' : name}.ts`,
+      isAlone: name === 'failover',
+    })),
+    ...ALONE.map(([name, group, run]) => ({
+      name,
+      run,
+      groups: [group],
+      file: `test/cluster/${group}.ts`,
+      isAlone: true,
+    })),
+  ],
 });
