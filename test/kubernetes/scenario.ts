@@ -19,6 +19,8 @@ export interface Scenario {
   readonly isWatched?: true;
   /** The revision is raised once, and the watcher has to list the keys again. */
   readonly raisesRevision?: true;
+  /** Its members answer the oracle too late when other clusters share their processors. */
+  readonly isAlone?: true;
   readonly needs: readonly Ability[];
   /** Rules it cannot be held to. */
   readonly without?: readonly Rule[];
@@ -79,7 +81,7 @@ export interface Playbill {
   readonly onImpossible: (scenario: Scenario, missing: readonly Ability[]) => void;
 }
 
-/** Plays those that hit one cluster side by side, then those that hit all, alone. */
+/** Plays those that hit one cluster side by side, then the others one at a time. */
 export async function playAll(world: World, playbill: Playbill): Promise<void> {
   const possible: Scenario[] = [];
   for (const scenario of playbill.scenarios) {
@@ -87,7 +89,8 @@ export async function playAll(world: World, playbill: Playbill): Promise<void> {
     if (missing.length === 0) possible.push(scenario);
     else playbill.onImpossible(scenario, missing);
   }
-  const isAlone = ({ needs }: Scenario): boolean => needs.some((each) => world.shared.has(each));
+  const isAlone = (scenario: Scenario): boolean =>
+    scenario.isAlone === true || scenario.needs.some((each) => world.shared.has(each));
   await playSome(
     playbill,
     possible.filter((scenario) => !isAlone(scenario)),

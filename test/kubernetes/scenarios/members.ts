@@ -133,6 +133,7 @@ const volumeGone: Scenario = {
 const dataCorrupt: Scenario = {
   id: 'S7a',
   title: 'a member that cannot read its data is replaced',
+  isAlone: true,
   needs: ['operator', 'corrupt-data'],
   play: async (stage) => {
     await stage.settle(3);
@@ -168,6 +169,7 @@ const alarmed: Scenario = {
 const crashLoops: Scenario = {
   id: 'S7c',
   title: 'a member that ends whenever it starts is replaced',
+  isAlone: true,
   needs: ['operator', 'crash-loop'],
   play: async (stage) => {
     await stage.settle(3);

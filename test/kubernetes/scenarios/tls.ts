@@ -19,6 +19,7 @@ const SHORT_LIFE_MS = 30_000;
 const encrypted: Scenario = {
   id: 'S22a',
   title: 'a cluster is born with TLS; certificates that are lost come back without a restart',
+  isAlone: true,
   needs: ['operator'],
   play: async (stage) => {
     await stage.startOperator();

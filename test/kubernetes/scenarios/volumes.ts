@@ -19,6 +19,7 @@ const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';
 const moved: Scenario = {
   id: 'S24a',
   title: 'volumes are to be smaller and of another class: members are replaced one at a time',
+  isAlone: true,
   needs: ['operator'],
   isWatched: true,
   play: (stage) => withOtherClass(stage, (storageClassName) => moveTo(stage, storageClassName)),
