@@ -16,14 +16,18 @@ import { nameOf, type Rig, Workspace } from './workspace.ts';
 /** Namespaces side by side. */
 const WIDTH = 4;
 const EXAMPLE_PARTS = 6;
+/** A share then has at most one of the procedures that run alone at the end of the list. */
+const PROCEDURE_PARTS = 8;
 
 /**
- * "shipped" for the commit's part, all "examples", "combinations" or "procedures", or single ones:
- * "users.yaml", "backup.md:2", "c4", "used-volumes".
+ * "shipped" or "some-procedures" for the commit's share, all "examples", "combinations" or
+ * "procedures", or single ones: "users.yaml", "backup.md:2", "c4", "used-volumes".
  */
 export function namesShipped(word: string): boolean {
   if (PROCEDURES.some(({ name }) => name === word)) return true;
-  return /^(?:shipped|procedures|examples|combinations|c\d+|.+\.yaml|.+\.md:\d+)$/.test(word);
+  return /^(?:shipped|(?:some-)?procedures|examples|combinations|c\d+|.+\.yaml|.+\.md:\d+)$/.test(
+    word,
+  );
 }
 
 export async function runShipped(
@@ -67,9 +71,11 @@ async function chooseJobs(examples: readonly Example[], words: readonly string[]
     run: (space: Workspace) => applyExample(space, example),
   }));
   const all: readonly Job[] = [...lives, ...PROCEDURES, ...applied];
+  const some = words.includes('some-procedures') ? await proceduresOfToday(PROCEDURE_PARTS) : [];
   const names =
     words.length > 0 && !words.includes('shipped')
       ? words.flatMap((word) => {
+          if (word === 'some-procedures') return [...some];
           const group = { combinations: lives, examples: applied, procedures: PROCEDURES }[word];
           return group?.map(({ name }) => name) ?? word;
         })
@@ -87,16 +93,16 @@ async function chooseJobs(examples: readonly Example[], words: readonly string[]
             files: [...new Set(examples.map(({ file }) => file))],
           })),
           // "shipped" runs for every commit, and has no time for these.
-          ...(words.length > 0 ? [] : await proceduresOfToday()),
+          ...(words.length > 0 ? [] : await proceduresOfToday(PROCEDURES.length)),
         ];
   const unknown = names.filter((name) => !all.some((job) => job.name === name));
   if (unknown.length > 0) throw new Error(`no such example or combination: ${unknown.join(', ')}`);
   return all.filter(({ name }) => names.includes(name));
 }
 
-async function proceduresOfToday(): Promise<ReadonlySet<string>> {
+async function proceduresOfToday(parts: number): Promise<ReadonlySet<string>> {
   const items = PROCEDURES.map(({ name, title }) => ({ name, text: title }));
-  return await chooseToday({ title: 'procedures', items, parts: items.length, files: [] });
+  return await chooseToday({ title: 'procedures', items, parts, files: [] });
 }
 
 /** Examples of other operators' kinds cannot be applied where these are not installed. */
