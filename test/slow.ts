@@ -1,9 +1,12 @@
 // `npm run test:slow -- SUITE [arguments]` builds what a suite of suites.ts needs, and runs it.
+// `--choice` prints the steps that CI chooses for the present commit.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { printErrorLine, printLine } from '../lib/process/output.ts';
-import { CI_PARTS, SUITES, type Suite } from './suites.ts';
+import { chooseSteps, minutesOf, PART_STEPS, type PartStep } from './choose-steps.ts';
+import { BUDGET_MINUTES, CI_PARTS, SUITES, type Suite } from './suites.ts';
+import { changedFiles, headCommit } from './support/rotation.ts';
 
 type Command = readonly string[];
 
@@ -22,7 +25,11 @@ if (Object.hasOwn(SUITES, name)) {
     if (process.exitCode !== 0) break;
   }
 } else if (name === '--steps') {
-  printLine([CI_PARTS, ...stepLines()].join('\n'));
+  const { chosen, report } = await choose();
+  if (process.env['CI_FULL'] !== '1' && !process.env['CI_ONLY']) printErrorLine(report);
+  printLine([namesOf(chosen), ...stepLines()].join('\n'));
+} else if (name === '--choice') {
+  printLine((await choose()).report);
 } else if (name === '--help') {
   printLine(usage());
 } else {
@@ -43,7 +50,34 @@ async function run([program, ...rest]: Command): Promise<number> {
   return code ?? 1;
 }
 
-/** The lines that .ci/run reads. */
+/** The steps of CI_PART, or else those of the present commit, and a report for the log. */
+async function choose(): Promise<{ chosen: readonly PartStep[]; report: string }> {
+  const asked = process.env['CI_PART'];
+  if (asked) {
+    const chosen = PART_STEPS.filter(({ parts }) => parts.includes(Number(asked)));
+    if (chosen.length > 0)
+      return { chosen, report: `slow steps of part ${asked}: ${namesOf(chosen)}` };
+    printErrorLine(`error: CI_PART is a number from 1 to ${CI_PARTS}`);
+    process.exit(2);
+  }
+  const commit = await headCommit();
+  const { part, folders, forChanges, byHash, leftOut } = chooseSteps(commit, await changedFiles());
+  const chosen = [...forChanges, ...byHash];
+  const report = [
+    `slow steps of commit ${commit.slice(0, 10) || 'unknown'}: about ${minutesOf(chosen)} of ${BUDGET_MINUTES} minutes; CI_FULL=1 runs all`,
+    `  changed: ${folders.join(' ') || 'no folder with steps, or there is no history'}`,
+    `  for these changes: ${namesOf(forChanges) || 'none'}`,
+    `  by the hash, from part ${part} of ${CI_PARTS} on: ${namesOf(byHash) || 'none'}`,
+    `  left out for lack of time: ${namesOf(leftOut) || 'none'}`,
+  ];
+  return { chosen, report: report.join('\n') };
+}
+
+function namesOf(steps: readonly PartStep[]): string {
+  return steps.map((step) => step.name).join(' ');
+}
+
+/** The lines that .ci/run reads after the names of the chosen steps. */
 function stepLines(): string[] {
   return Object.entries(SUITES).flatMap(([suite, { steps }]) =>
     steps.map(({ name = suite, parts, minutes, within = '-', mode = '-', env = '', args = '' }) => {
@@ -55,5 +89,9 @@ function stepLines(): string[] {
 
 function usage(): string {
   const rows = Object.entries(SUITES).map(([suite, { about }]) => `  ${suite.padEnd(13)}${about}`);
-  return ['npm run test:slow -- SUITE [arguments]; see test/README.md', '', ...rows].join('\n');
+  return [
+    'npm run test:slow -- SUITE [arguments] | --choice; see test/README.md',
+    '',
+    ...rows,
+  ].join('\n');
 }

@@ -1,7 +1,9 @@
 // The table of slow suites. `npm run test:slow`, .ci/run and the table in README.md follow from it.
 
-/** The commit chooses one of this many parts of CI. Each should take at most ten minutes. */
-export const CI_PARTS = 16;
+/** The steps that do not always run are divided into this many parts, each within the budget. */
+export const CI_PARTS = 17;
+/** The time for those steps in one run. The others take about 28 minutes, and a run ends at 84. */
+export const BUDGET_MINUTES = 20;
 
 export interface Suite {
   readonly about: string;
@@ -22,6 +24,8 @@ export interface Step {
   readonly parts: 'always' | 'full' | readonly number[];
   /** The time limit. */
   readonly minutes: number;
+  /** An estimate for two cores, which a step with numbered parts needs. A run prints the times. */
+  readonly usualMinutes?: number;
   /** Shell words, in which `$seed` is the commit's seed. */
   readonly args?: string;
   readonly env?: string;
@@ -53,7 +57,14 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'release/run.ts',
     steps: [
       { ...ALWAYS, minutes: 15, args: 'newest' },
-      { name: 'older-releases', parts: [2], minutes: 15, args: 'older', mode: 'busy' },
+      {
+        name: 'older-releases',
+        parts: [2],
+        minutes: 15,
+        usualMinutes: 6,
+        args: 'older',
+        mode: 'busy',
+      },
     ],
   },
   image: {
@@ -68,24 +79,24 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     steps: [
       { ...ALWAYS, name: 'node-newest', minutes: 5, args: 'latest' },
       // The Node.js of the image.
-      { name: 'node24', parts: [1], minutes: 5, args: '24' },
+      { name: 'node24', parts: [1], minutes: 5, usualMinutes: 1, args: '24' },
     ],
   },
   package: {
     about: 'the npm package, installed in three ways outside the checkout',
     run: 'package/run.ts',
-    steps: [{ parts: [1], minutes: 15 }],
+    steps: [{ parts: [1], minutes: 15, usualMinutes: 5 }],
   },
   testing: {
     about: '`etcd-ts/testing` in test runners, and on Node.js, Bun and Deno',
     run: 'server/testing/run.ts',
-    steps: [{ parts: [1], minutes: 8 }],
+    steps: [{ parts: [1], minutes: 8, usualMinutes: 3 }],
   },
   installs: {
     about: 'an installation from Git with npm 10 to 12, pnpm and Yarn',
     run: 'package/from-git.ts',
     needs: 'nothing',
-    steps: [{ parts: [15], minutes: 20 }],
+    steps: [{ parts: [15], minutes: 20, usualMinutes: 5 }],
   },
   sim: {
     about: 'simulated clusters under faults',
@@ -97,9 +108,16 @@ export const SUITES: Readonly<Record<string, Suite>> = {
         name: `sim-${feature}`,
         parts: [4],
         minutes: 3,
+        usualMinutes: 1.5,
         args: `${SIM} --ticks 600 --minutes 1 --${feature}`,
       })),
-      { parts: [3], minutes: 8, args: `${SIM} --ticks 1000 --minutes 4`, mode: 'aside' },
+      {
+        parts: [3],
+        minutes: 8,
+        usualMinutes: 5,
+        args: `${SIM} --ticks 1000 --minutes 4`,
+        mode: 'aside',
+      },
     ],
   },
   crash: {
@@ -107,7 +125,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'robustness/crash.ts',
     page: 'robustness/README.md',
     steps: [
-      { parts: [3], minutes: 15, env: `${SEEDED} CRASH_ROUNDS=\${CRASH_ROUNDS:-10}` },
+      {
+        parts: [3],
+        minutes: 15,
+        usualMinutes: 6,
+        env: `${SEEDED} CRASH_ROUNDS=\${CRASH_ROUNDS:-10}`,
+      },
       {
         ...{ name: 'crash-short', parts: 'always', minutes: 5, within: 'crash' },
         ...{ env: `${SEEDED} CRASH_ROUNDS=5`, args: 'kills' },
@@ -119,7 +142,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'power/run.ts',
     page: 'power/README.md',
     steps: [
-      { parts: [5], minutes: 15, env: `${SEEDED} POWER_CUTS=150` },
+      { parts: [5], minutes: 15, usualMinutes: 8, env: `${SEEDED} POWER_CUTS=150` },
       {
         ...{ name: 'power-short', parts: 'always', minutes: 6, within: 'power' },
         ...{ env: `${SEEDED} POWER_CUTS=10`, args: 'short' },
@@ -131,7 +154,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'robustness/robustness.ts',
     page: 'robustness/README.md',
     steps: [
-      { parts: [6], minutes: 8, env: SEEDED, args: '--seconds 100' },
+      { parts: [6], minutes: 8, usualMinutes: 3, env: SEEDED, args: '--seconds 100' },
       {
         ...{ name: 'robustness-short', parts: 'always', minutes: 5, within: 'robustness' },
         ...{ env: SEEDED, args: '--short --seconds 20' },
@@ -142,29 +165,30 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     about: 'requests that could stall a member',
     run: 'robustness/cost.ts',
     page: 'robustness/README.md',
-    steps: [{ parts: [4], minutes: 15, args: '--requests 30' }],
+    steps: [{ parts: [4], minutes: 15, usualMinutes: 4, args: '--requests 30' }],
   },
   soak: {
     about: 'memory and disk use under a steady load',
     run: ['node', 'dist/bench/soak.js'],
-    steps: [{ parts: [6], minutes: 8, args: '--minutes 3 --rate 2000' }],
+    steps: [{ parts: [6], minutes: 8, usualMinutes: 4, args: '--minutes 3 --rate 2000' }],
   },
   client: {
     about: 'the client while its endpoints are killed',
     run: 'client/kills/run.ts',
-    steps: [{ parts: [6], minutes: 8 }],
+    steps: [{ parts: [6], minutes: 8, usualMinutes: 3 }],
   },
   memory: {
     about: 'members in cgroups of 256 MiB, with 1 GiB of data and all features; needs root',
     run: 'robustness/memory/run.ts',
     steps: [
-      { parts: [9], minutes: 20 },
-      { name: 'memory-pods', parts: [15], minutes: 15, args: '--only pods' },
-      { name: 'memory-three', parts: [5], minutes: 20, args: '--members 3' },
+      { parts: [9], minutes: 20, usualMinutes: 12 },
+      { name: 'memory-pods', parts: [15], minutes: 15, usualMinutes: 5, args: '--only pods' },
+      { name: 'memory-three', parts: [5], minutes: 20, usualMinutes: 12, args: '--members 3' },
       {
         name: 'memory-lists',
         parts: [9],
         minutes: 10,
+        usualMinutes: 4,
         args: "--only 'eight|tools' --minutes 0 --store-mib 128",
       },
     ],
@@ -174,8 +198,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'cluster/run.ts',
     page: 'cluster/README.md',
     steps: [
-      { name: 'swap', parts: [2, 6, 7, 8], minutes: 10, args: 'swap bulk' },
-      { parts: [7], minutes: 20 },
+      { name: 'swap', parts: [2, 6, 7, 8], minutes: 10, usualMinutes: 4, args: 'swap bulk' },
+      { parts: [7], minutes: 20, usualMinutes: 14 },
     ],
   },
   samples: {
@@ -195,10 +219,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     page: 'docs/README.md',
     steps: [
       {
-        ...{ name: 'manual-short', parts: [2, 11, 12], minutes: 15 },
+        ...{ name: 'manual-short', parts: [2, 11, 12], minutes: 15, usualMinutes: 5 },
         args: 'upgrade-0.1.0 point-in-time members tour users audit',
       },
-      { parts: [8], minutes: 30 },
+      { parts: [8], minutes: 30, usualMinutes: 14 },
     ],
   },
   kubernetes: {
@@ -207,24 +231,28 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     page: 'kubernetes/README.md',
     steps: [
       {
-        ...{ name: 'shipped', parts: [1, 3, 4, 15], minutes: 25, within: 'nodes' },
+        ...{ name: 'shipped', parts: [1, 3, 4, 15], minutes: 25, usualMinutes: 8, within: 'nodes' },
         args: 'nodes shipped',
       },
-      { name: 'nodes', parts: [10], minutes: 45, args: 'nodes' },
-      { name: 'stories', parts: [11], minutes: 25, args: 'loopback-stories' },
-      { name: 'scenarios', parts: [12], minutes: 30, args: 'loopback-scenarios' },
+      { name: 'nodes', parts: [10], minutes: 45, usualMinutes: 20, args: 'nodes' },
+      {
+        ...{ name: 'procedures', parts: [17], minutes: 35, usualMinutes: 8, within: 'nodes' },
+        args: 'nodes some-procedures',
+      },
+      { name: 'stories', parts: [11], minutes: 25, usualMinutes: 12, args: 'loopback-stories' },
+      { name: 'scenarios', parts: [12], minutes: 30, usualMinutes: 12, args: 'loopback-scenarios' },
     ],
   },
   transcripts: {
     about: "the output of our server and tools beside etcd's",
     run: 'compat/transcripts.ts',
     page: 'compat/README.md',
-    steps: [{ parts: [13], minutes: 20 }],
+    steps: [{ parts: [13], minutes: 20, usualMinutes: 8 }],
   },
   console: {
     about: 'the console in Chromium, with an accessibility audit',
     run: 'console/run.ts',
-    steps: [{ parts: [13], minutes: 8 }],
+    steps: [{ parts: [13], minutes: 8, usualMinutes: 4 }],
   },
   buckets: {
     about: 'the tests of object stores on MinIO and Azurite, in place of the mock',
@@ -233,26 +261,26 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ...['test/lib/bucket/buckets.', 'test/lib/bucket/azure.', 'test/ctl/backup.'],
     ],
     needs: 'nothing',
-    steps: [{ parts: [13], minutes: 5 }],
+    steps: [{ parts: [13], minutes: 5, usualMinutes: 3 }],
   },
   clientv3: {
     about: "etcd's Go client against our server",
     run: 'compat/clientv3.ts',
     page: 'compat/README.md',
-    steps: [{ parts: [14], minutes: 20 }],
+    steps: [{ parts: [14], minutes: 20, usualMinutes: 5 }],
   },
   e2e: {
     about: "etcd's end-to-end tests against our server",
     run: 'compat/e2e.ts',
     page: 'compat/README.md',
-    steps: [{ parts: [14], minutes: 30 }],
+    steps: [{ parts: [14], minutes: 30, usualMinutes: 14 }],
   },
   integration: {
     about: "etcd's integration tests against our server, with Debian's etcd as the control",
     run: 'compat/integration.ts',
     page: 'compat/README.md',
     steps: [
-      { parts: [16], minutes: 30 },
+      { parts: [16], minutes: 30, usualMinutes: 15 },
       { name: 'integration-control', parts: 'full', minutes: 30, args: '--control' },
     ],
   },

@@ -20,7 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # Earlier releases are built from the history, and recently changed checks always run.
+          # Earlier releases are built from the history, and the recent changes choose the slow suites.
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
@@ -33,7 +33,7 @@ jobs:
       - name: Run the checks
         run: sudo --preserve-env env "PATH=$PATH" .ci/run
         env:
-          CI_SKIP: shipped nodes kind
+          CI_SKIP: shipped nodes procedures kind
           CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
 
   # The examples and combinations of features, on real kubelets.

@@ -2,10 +2,11 @@
 // .ci/run in a repository of its own, with a stand-in for npm. A failure means a red run that
 // nobody can explain.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { PART_STEPS } from '../choose-steps.ts';
 import { ROOT } from '../support/paths.ts';
 
 const NPM = `#!/bin/sh
@@ -19,10 +20,13 @@ exit 1
 
 let folder: string;
 
-function commit(message: string) {
+function commit(message: string, date: string = '2026-01-01T00:00:00Z') {
   const who = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
   const args = [...who, '-c', 'commit.gpgsign=false', 'commit', '-q', '--allow-empty'];
-  execFileSync('git', [...args, '-m', message], { cwd: folder });
+  execFileSync('git', [...args, '-m', message], {
+    cwd: folder,
+    env: { ...process.env, GIT_COMMITTER_DATE: date },
+  });
 }
 
 function ci(settings: Record<string, string>) {
@@ -85,4 +89,30 @@ it('runs the steps of the chosen part, and leaves out what they include', () => 
   );
   for (const name of ['crash-short', 'robustness', 'kind']) expect(passed).not.toContain(name);
   expect(ci({ CI_PART: '99', CI_SKIP }).status).toBe(2);
+});
+
+it('runs the steps of a changed folder, and only those of the hash without a history', () => {
+  const CI_SKIP = 'packages etcd get-kubernetes go-tests go-integration workflows';
+  mkdirSync(join(folder, 'server/raft'), { recursive: true });
+  writeFileSync(join(folder, 'server/raft/raft.ts'), '');
+  execFileSync('git', ['add', 'server'], { cwd: folder });
+  commit('second', '2026-01-02T00:00:00Z');
+  commit('third', '2026-01-02T01:00:00Z');
+  const expectChoice = (changed: string): readonly string[] => {
+    const { stderr, lines } = ci({ CI_SKIP });
+    expect(stderr).toContain(`changed: ${changed}`);
+    const listed = (label: string): string[] =>
+      new RegExp(`${label}.*: (.*)`).exec(stderr)?.[1].split(' ') ?? [];
+    const chosen = [...listed('for these'), ...listed('by the hash')].filter(
+      (name) => name !== 'none',
+    );
+    const ran = lines.flatMap((line) => /^(?:passed|FAILED): (\S+)/.exec(line)?.[1] ?? []);
+    expect(ran).toEqual(expect.arrayContaining(['test', 'long']));
+    const numbered = ran.filter((name) => PART_STEPS.some((step) => step.name === name));
+    expect(numbered.sort()).toEqual(chosen.sort());
+    return chosen;
+  };
+  expect(expectChoice('server/raft\n')).toContain('sim');
+  rmSync(join(folder, '.git'), { recursive: true });
+  expect(expectChoice('no folder')).not.toEqual([]);
 });

@@ -30,9 +30,9 @@ export async function chooseToday(list: List): Promise<ReadonlySet<string>> {
   const { title, items, parts, files } = list;
   const names = items.map(({ name }) => name);
   if (process.env['CI_FULL'] === '1') return new Set(names);
-  const commit = await git('rev-parse', 'HEAD');
+  const commit = await headCommit();
   const part = partOf(commit, title, parts);
-  const fresh = newNames(items, await textsBefore(files, NEW_HOURS));
+  const fresh = newNames(items, await textsBefore(files));
   const chosen = choosePart(names, { part, parts, fresh });
   const which = `part ${part + 1} of ${parts}, by commit ${commit.slice(0, 10)}`;
   const added = fresh.length === 0 ? '' : `, with ${fresh.length} new`;
@@ -73,11 +73,38 @@ export function newNames(items: readonly Item[], before: readonly string[]): rea
   return items.filter(isNew).map(({ name }) => name);
 }
 
-/** The files as they were so many hours before the present commit; empty without a history. */
-async function textsBefore(files: readonly string[], hours: number): Promise<readonly string[]> {
+/** The hash of the present commit; empty outside a repository. */
+export function headCommit(): Promise<string> {
+  return git('rev-parse', 'HEAD');
+}
+
+/** The files that changed in the hours before the present commit; empty without a history. */
+export async function changedFiles(): Promise<readonly string[]> {
+  const before = await commitBefore();
+  if (before === '') return [];
+  // Without --no-renames, the folder that a file has left would be missing.
+  const names = await git(
+    'diff',
+    '--name-only',
+    '--no-renames',
+    '--relative',
+    '-z',
+    before,
+    'HEAD',
+  );
+  return names.split('\0').filter((name) => name !== '');
+}
+
+/** The last commit that is NEW_HOURS older than the present one; empty if there is none. */
+async function commitBefore(): Promise<string> {
   const seconds = Number(await git('show', '--no-patch', '--format=%ct', 'HEAD'));
-  const limit = `--before=${seconds - hours * 3600}`;
-  const before = await git('rev-list', '--max-count=1', '--first-parent', limit, 'HEAD');
+  const limit = `--before=${seconds - NEW_HOURS * 3600}`;
+  return await git('rev-list', '--max-count=1', '--first-parent', limit, 'HEAD');
+}
+
+/** The files as they were in that commit; empty without a history. */
+async function textsBefore(files: readonly string[]): Promise<readonly string[]> {
+  const before = await commitBefore();
   if (before === '') return [];
   return await Promise.all(
     files.map(async (file) => `${await git('show', `${before}:./${file}`)}\n`),
