@@ -63,6 +63,33 @@ jobs:
         env:
           CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
 
+  # Arm and processors without AVX2 use an addon that we compile. The other jobs use the prebuilt one.
+  compiled-addon:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+          cache: npm
+      - uses: mamba-org/setup-micromamba@v3
+      - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring libzstd-dev
+      - run: sudo git config --system --add safe.directory '*'
+      - run: npm ci && npm run build
+      - run: bin/build-addon --portable
+      - name: Require that the compiled addon is the one that loads
+        working-directory: node_modules/@nxtedition/rocksdb
+        run: node --print "require('node-gyp-build').path('.')" | grep /build/Release/
+      - name: Fill disks
+        run: sudo --preserve-env env "PATH=$PATH" npm run test:slow -- long cluster/full-disks cluster/large-store
+      - name: Limit memory
+        if: ${{ !cancelled() }}
+        run: sudo --preserve-env env "PATH=$PATH" npm run test:slow -- memory
+
   # On the runner's own Docker, kind, kubectl and Helm, with images from their registries.
   kind:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
