@@ -59,7 +59,7 @@ export function memoryPage(): string {
     'How a member divides its memory limit, in MiB. [Sizing](../sizing.md#the-memory-budget) says how it finds the limit.',
     [
       '\n## Shares\n',
-      'They add up to the limit. Unread responses can take about twice their share, because [a reserve](../clients.md) ' +
+      'They add up to the limit. Unread responses can take about twice their share, because [a reserve](../slow-clients.md) ' +
         'for clients that read promptly comes on top of it.\n',
       table(USES, (budget, use) => memoryUsesOf(budget)[use]),
       '\n## Ceilings\n',
