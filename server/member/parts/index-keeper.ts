@@ -12,7 +12,8 @@ import type { LeaseOf } from '../../mvcc/index-checkpoint.ts';
 import type { RestoreJob } from '../../mvcc/restore-job.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
 import { StoreFatalError } from '../../storage/rocks/errors.ts';
-import type { PendingCheckpoint, RocksBackend } from '../../storage/rocks/rocks-backend.ts';
+import type { PendingCheckpoint } from '../../storage/rocks/generations/live-checkpoint.ts';
+import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import {
   CHECKPOINT_AT_STOP_MS_MAX,
   CHECKPOINT_AT_STOP_WITHIN_MS,

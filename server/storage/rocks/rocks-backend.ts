@@ -2,8 +2,9 @@
 // durability. Commits are not fsynced (ADR 3) because the Raft log is, and each batch's consistent
 // index marks where replay starts.
 //
-// replacer.ts replaces the whole database. During a defragmentation every write is also passed to a
-// `successor`.
+// replacer.ts replaces the whole database, sweeps.ts admits compactions and hashes, and
+// live-checkpoint.ts manages the index checkpoint. During a defragmentation every write is also
+// passed to a `successor`.
 
 import { assert, broken } from '../../../lib/base/assert.ts';
 import type {
@@ -22,8 +23,8 @@ import {
 } from '../../../lib/base/revision-key.ts';
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BlockDirectory } from '../blocks/block-directory.ts';
-import { BlockSweep, type SweepHost } from './bulk/block-sweep.ts';
-import { isWorthThread } from './bulk/store-thread.ts';
+import type { SweepHost } from './bulk/block-sweep.ts';
+import { kindOf, Sweeps } from './bulk/sweeps.ts';
 import { BackendView } from './bulk/view.ts';
 import { GenerationBuildError } from './errors.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
@@ -31,22 +32,13 @@ import { CompressionWatch } from './generations/compression-watch.ts';
 import { Garbage } from './generations/garbage.ts';
 import type { Generation } from './generations/generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generations/generation-directory.ts';
-import {
-  CheckpointFile,
-  KeptCheckpoint,
-  removeCheckpoint,
-} from './generations/index-checkpoint.ts';
+import { KeptCheckpoint } from './generations/index-checkpoint.ts';
+import { LiveCheckpoint, type PendingCheckpoint } from './generations/live-checkpoint.ts';
 import { canCompact } from './generations/native-compaction.ts';
 import { Replacer } from './generations/replacer.ts';
 import type { Successor } from './generations/successor.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
-import {
-  CHECKPOINT_COMMIT_WAIT_MS,
-  COMMIT_POLL_MS,
-  COMPACTION_TURN_WAIT_MS,
-  SWEEP_THREAD_FLUSH_BYTES_MIN,
-  UNLIMITED_TRAINING_BYTES,
-} from './limits.ts';
+import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS, UNLIMITED_TRAINING_BYTES } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { BlockLayout } from './records/block-layout.ts';
 import { MetaKeyScratch, STAT_KEY } from './records/meta-buckets.ts';
@@ -54,20 +46,6 @@ import { markUnfinished, unmarkUnfinished } from './records/partial-transactions
 import { RevisionReader } from './records/revision-reader.ts';
 import { StagedRevisions } from './records/staged-revisions.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
-
-/** An index checkpoint being written, one call at a time. All methods propagate I/O errors. */
-export interface PendingCheckpoint {
-  readonly sizeBytes: number;
-  /** The bytes must not change before the promise resolves. */
-  write(piece: Uint8Array): Promise<void>;
-  /**
-   * Syncs the store, then makes this the checkpoint for the next startup. Discards it and returns
-   * false if its generation was replaced or writes remain staged. Throws StoreFatalError if the
-   * store cannot be synced.
-   */
-  publish(): Promise<boolean>;
-  abandon(): Promise<void>;
-}
 
 export interface RocksBackendOptions {
   /** The directory of generations: `<data-dir>/member/rocks`. */
@@ -90,14 +68,9 @@ export class RocksBackend implements Backend {
   #successor: Successor | undefined;
   readonly #staged: StagedRevisions;
   readonly #reader: RevisionReader;
-  /** Whether the live generation has an index checkpoint. */
-  #hasCheckpoint: boolean;
+  readonly #checkpoint: LiveCheckpoint;
   readonly #logger: Logger;
-  readonly #sweepsInThread: boolean;
-  /** One of each runs at a time. */
-  readonly #sweeps: { compaction?: BlockSweep; hash?: BlockSweep } = {};
-  /** A compaction was turned away because the database was being replaced. */
-  #isCompactionWaiting = false;
+  readonly #sweeps: Sweeps;
   readonly #metaKey: MetaKeyScratch;
   #isStaged: boolean;
   /** True when a transaction was written in part. */
@@ -116,9 +89,14 @@ export class RocksBackend implements Backend {
     state: StoredState,
     { logger, flushBytes = defaultFlushBytes() }: RocksBackendOptions,
   ) {
-    this.#hasCheckpoint = false;
+    this.#checkpoint = new LiveCheckpoint({
+      live: () => this.#live,
+      isChanging: () => this.replacer.isChanging,
+      isStaged: () => this.#isStaged,
+      awaitCommit: () => this.#awaitCommit(),
+    });
     this.#logger = logger;
-    this.#sweepsInThread = flushBytes >= SWEEP_THREAD_FLUSH_BYTES_MIN;
+    this.#sweeps = new Sweeps(flushBytes, () => this.replacer.isChanging);
     this.#generations = generations;
     this.#live = live;
     this.#state = state;
@@ -132,7 +110,7 @@ export class RocksBackend implements Backend {
     this.replacer = new Replacer(generations, logger, {
       live: () => this.#live,
       state: () => this.#state,
-      whenSwept: async () => this.#sweeps.compaction?.whenClosed,
+      whenSwept: async () => this.#sweeps.whenCompacted,
       whenCommitted: (signal) => this.whenCommitted(signal),
       writeAlsoTo: (successor) => {
         this.#successor = successor;
@@ -160,7 +138,7 @@ export class RocksBackend implements Backend {
     });
     try {
       const store = new RocksBackend(generations, live, await loadState(live), options);
-      store.#hasCheckpoint = KeptCheckpoint.isKept(live.path);
+      store.#checkpoint.findIn(live);
       return store;
     } catch (error) {
       await live.close();
@@ -221,15 +199,7 @@ export class RocksBackend implements Backend {
   openSweep(rule: SweepRule): Sweep | 'busy' | undefined {
     const { layout } = this.#state;
     if (!(layout instanceof BlockLayout)) return undefined;
-    const kind = rule.isCompaction ? 'compaction' : 'hash';
-    if (this.#isStaged || this.#closing !== undefined || this.#sweeps[kind]?.isClosed === false) {
-      return 'busy';
-    }
-    // A successor would miss its deletions.
-    if (rule.isCompaction) {
-      this.#isCompactionWaiting = this.replacer.isChanging;
-      if (this.#isCompactionWaiting) return 'busy';
-    }
+    if (this.#isStaged || this.#closing !== undefined) return 'busy';
     const host: SweepHost = {
       canWrite: () => !this.#isStaged && layout === this.#state.layout,
       commit: (recordCount, payloadBytes) => {
@@ -239,11 +209,10 @@ export class RocksBackend implements Backend {
         this.#isStaged = true;
         this.commit();
       },
-      onFailure: (error) => this.#logger.warn(`continuing a ${kind} on the event loop`, { error }),
+      onFailure: (error) =>
+        this.#logger.warn(`continuing a ${kindOf(rule)} on the event loop`, { error }),
     };
-    const inThread = this.#sweepsInThread && isWorthThread(this.sizeInUseBytes());
-    this.#sweeps[kind] = new BlockSweep(layout, rule, host, inThread);
-    return this.#sweeps[kind];
+    return this.#sweeps.open(layout, rule, host, this.sizeInUseBytes());
   }
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {
@@ -317,7 +286,7 @@ export class RocksBackend implements Backend {
 
   /** Views and scans that read one state of the store over time. */
   openReadCount(): number {
-    return this.liveGeneration.borrowerCount;
+    return this.liveGeneration.borrowers.count;
   }
 
   sizeInUseBytes(): number {
@@ -329,7 +298,7 @@ export class RocksBackend implements Backend {
    * operators, not for quotas.
    */
   physicalSizeBytes(): Promise<number> {
-    return this.#live.physicalSizeBytes();
+    return this.#live.files.sizeBytes();
   }
 
   /** The memory of the block and table indexes, and of compression beyond its share. */
@@ -398,8 +367,8 @@ export class RocksBackend implements Backend {
    */
   async defragment(): Promise<void> {
     await this.replacer.whenChanged();
-    await this.#giveCompactionItsTurn();
-    await this.#sweeps.compaction?.whenClosed;
+    await this.#sweeps.yieldToCompaction();
+    await this.#sweeps.whenCompacted;
     // RocksDB has not seen the deletions that are staged.
     await this.#awaitCommit();
     const inUseBytes = this.sizeInUseBytes();
@@ -417,7 +386,7 @@ export class RocksBackend implements Backend {
 
   /** Copies the records in use to a new generation. Concurrent calls share the copy. */
   async rewrite(): Promise<void> {
-    await this.#giveCompactionItsTurn();
+    await this.#sweeps.yieldToCompaction();
     if (this.replacer.isCopying) return this.replacer.defragment();
     return this.garbage.removeBy(() => this.replacer.defragment());
   }
@@ -427,65 +396,22 @@ export class RocksBackend implements Backend {
     this.#compressionWatch = new CompressionWatch(this, this.#logger, onFatal);
   }
 
-  /** Otherwise defragmentations that follow each other would starve a compaction. */
-  async #giveCompactionItsTurn(): Promise<void> {
-    const endMs = performance.now() + COMPACTION_TURN_WAIT_MS;
-    while (this.#isCompactionWaiting && !this.replacer.isChanging && performance.now() < endMs) {
-      await sleep(COMMIT_POLL_MS);
-    }
-  }
-
-  /** Whether the next startup will find an index checkpoint. */
   get hasCheckpoint(): boolean {
-    return this.#hasCheckpoint;
+    return this.#checkpoint.exists;
   }
 
-  /** Deletes an unusable checkpoint and any partial one left by a crash. */
   dropCheckpoint(): void {
-    this.#hasCheckpoint = false;
-    removeCheckpoint(this.#live.path);
+    this.#checkpoint.drop();
   }
 
-  /**
-   * Starts an index checkpoint, one at a time. The previous one remains until this is published.
-   * Returns undefined during a replacement. Propagates I/O errors.
-   */
-  async beginCheckpoint(): Promise<PendingCheckpoint | undefined> {
-    const generation = this.#live;
-    if (this.replacer.isChanging) return undefined;
-    const file = await CheckpointFile.begin(generation.path);
-    return {
-      get sizeBytes() {
-        return file.sizeBytes;
-      },
-      write: (piece) => file.write(piece),
-      publish: () => this.#publishCheckpoint(file, generation),
-      abandon: () => file.abandon(),
-    };
+  beginCheckpoint(): Promise<PendingCheckpoint | undefined> {
+    return this.#checkpoint.begin();
   }
 
   /** Syncs and closes. Work in progress is aborted and staged writes are lost. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
-  }
-
-  /**
-   * Syncs the store before the rename, so a checkpoint never refers to records that a crash could
-   * lose.
-   */
-  async #publishCheckpoint(file: CheckpointFile, generation: Generation): Promise<boolean> {
-    await this.#awaitCommit();
-    const isKept = (): boolean => generation === this.#live && !this.replacer.isChanging;
-    const isCommitted = !this.#isStaged && isKept();
-    if (isCommitted) await generation.sync();
-    if (!isCommitted || !isKept()) {
-      await file.abandon();
-      return false;
-    }
-    await file.publish();
-    this.#hasCheckpoint = generation === this.#live;
-    return this.#hasCheckpoint;
   }
 
   /**
@@ -499,7 +425,7 @@ export class RocksBackend implements Backend {
   }
 
   #switchTo(generation: Generation): void {
-    this.#hasCheckpoint = KeptCheckpoint.isKept(generation.path);
+    this.#checkpoint.findIn(generation);
     generation.onDamage = this.#live.onDamage;
     this.#live.onDamage = undefined;
     this.#live = generation;

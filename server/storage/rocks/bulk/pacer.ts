@@ -22,7 +22,7 @@ export class Pacer {
    * thread.
    */
   async pauseFor(generation: Generation): Promise<void> {
-    await generation.whenLogCaughtUp();
+    await generation.files.logs.whenCaughtUp();
     while (generation.state.isBehind()) {
       await sleep(FLUSH_POLL_MS);
       this.#startedAt = performance.now();

@@ -3,7 +3,8 @@
 
 import { Worker } from 'node:worker_threads';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
-import type { Borrower, Generation } from '../generations/generation.ts';
+import type { Borrower } from '../generations/borrowers.ts';
+import type { Generation } from '../generations/generation.ts';
 import { THREAD_WORK_BYTES_MIN } from '../limits.ts';
 import { StoreTasks } from './store-tasks.ts';
 import { canRunThreads, threadScript } from './thread-script.ts';

@@ -1,6 +1,6 @@
 // One open RocksDB database, with its own directory, two column families (revisions and small
-// buckets) and one pending batch. Replacement, staged reads and size accounting are handled
-// elsewhere.
+// buckets) and one pending batch. This file opens, writes and reads it. generation-files.ts handles
+// its files, compactor.ts its compactions, and borrowers.ts the readers that keep it open.
 //
 // Why two columns: revisions only ever grow at the end, so their files never overlap and RocksDB
 // moves them down its levels without rewriting a byte; one small record overwritten with each batch
@@ -11,9 +11,6 @@
 // gets only a few bytes per commit, so after a million puts in large commits a restart would still
 // replay every log. The binding cannot flush a column, so two large records force the flush.
 
-import { readdirSync } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
-import path from 'node:path';
 import type {
   ColumnChoice,
   Columns,
@@ -28,39 +25,18 @@ import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
-import { syncFile } from '../../../../lib/process/durable-files.ts';
-import {
-  codeOf,
-  DamagedReadError,
-  damageOf,
-  GenerationBuildError,
-  StoreFatalError,
-} from '../errors.ts';
-import {
-  BALLAST_BYTES,
-  BALLAST_COUNT,
-  PRELOADS_MAX,
-  READ_TRIES,
-  RELEASE_LOOK_BYTES,
-} from '../limits.ts';
-import { SyncedLogsFile } from '../opening/synced-logs.ts';
+import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
+import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limits.ts';
 import { BALLAST_KEY } from '../records/meta-buckets.ts';
 import { RowStream } from '../records/row-stream.ts';
-import { LogWriteback } from '../writeback/log-writeback.ts';
-import { SpaceRelease } from '../writeback/space-release.ts';
-import { TableWriteback } from '../writeback/table-writeback.ts';
+import { type Borrower, Borrowers } from './borrowers.ts';
+import { Compactor } from './compactor.ts';
 import type { Echo } from './echo.ts';
-import { canCompact, compactRange, setOptions } from './native-compaction.ts';
+import { GenerationFiles } from './generation-files.ts';
 import { RocksState } from './rocks-state.ts';
-import { openOptionsOf, stepBytesOn, stepOptionsOf } from './tuning.ts';
+import { openOptionsOf, stepBytesOn } from './tuning.ts';
 
 export type ColumnName = 'revisions' | 'meta';
-
-/** A long-running reader of the database. */
-export interface Borrower {
-  readonly whenClosed: Promise<void>;
-  close(): Promise<void>;
-}
 
 interface Tuning {
   readonly flushBytes: number;
@@ -76,6 +52,9 @@ export class Generation {
   /** New tables are compressed; see compression.ts. */
   readonly isCompressed: boolean;
   readonly state: RocksState;
+  readonly files: GenerationFiles;
+  readonly compactor: Compactor;
+  readonly borrowers: Borrowers = new Borrowers();
   /** Set while this is the live generation. */
   onDamage: ((damage: string) => void) | undefined = undefined;
   /** Gets every batch, and is synced with this one. */
@@ -90,18 +69,6 @@ export class Generation {
   readonly #scanOptions: IteratorOptions;
   /** Bytes of revisions written since the meta column was last made to flush. */
   #revisionBytes: number;
-  readonly #borrowers: Set<Borrower>;
-  /** Syncs and other calls on the thread pool, which need the database open. */
-  readonly #calls: Set<Promise<void>>;
-  readonly #ended: AbortController = new AbortController();
-  /** Undefined until the steps of compactions are first limited. */
-  #limiting: Promise<void> | undefined = undefined;
-  readonly #syncedLogs: SyncedLogsFile;
-  readonly #writeback: TableWriteback;
-  readonly #logWriteback: LogWriteback;
-  /** Created after the first large write. */
-  #space: SpaceRelease | undefined = undefined;
-  #bytesSinceLook = 0;
   /** Bytes of revisions put since the last write. */
   #putBytes: number;
   #preloadBytes = 0;
@@ -132,14 +99,9 @@ export class Generation {
       highWaterMarkBytes: STORE_READ_BYTES,
     };
     this.#revisionBytes = 0;
-    this.#borrowers = new Set();
-    this.#calls = new Set();
-    this.#syncedLogs = new SyncedLogsFile(directory);
-    this.#writeback = new TableWriteback(
-      directory,
-      () => this.state.isFlushing() || this.state.isCompacting(),
-    );
-    this.#logWriteback = new LogWriteback(directory);
+    const isClosing = (): boolean => this.#closing !== undefined;
+    this.files = new GenerationFiles(directory, tuning.flushBytes, this.state, isClosing);
+    this.compactor = new Compactor(this, db, columns);
     this.#putBytes = 0;
     this.#closing = undefined;
   }
@@ -190,7 +152,7 @@ export class Generation {
     });
     const opened = new Generation(directory, db, columns, { flushBytes, isCompressed });
     // Tables that a peer has sent may be rewritten before anything is written here.
-    if (isCompressed) void opened.#limitSteps();
+    if (isCompressed) void opened.compactor.limitSteps();
     return opened;
   }
 
@@ -207,8 +169,7 @@ export class Generation {
     const columns = native.db_open(db, openOptionsOf(flushBytes, false), () => undefined);
     const opened = must(columns, 'the database behind a handle is open');
     const attached = new Generation(directory, db, opened, { flushBytes, isCompressed: false });
-    // Only the thread that owns the database limits its compaction steps.
-    attached.#limiting = Promise.resolve();
+    attached.compactor.skipLimit();
     return attached;
   }
 
@@ -228,8 +189,7 @@ export class Generation {
    */
   lend(borrower: Borrower): void {
     assert(this.#closing === undefined, 'a closed store is not lent');
-    this.#borrowers.add(borrower);
-    void borrower.whenClosed.then(() => this.#borrowers.delete(borrower));
+    this.borrowers.add(borrower);
   }
 
   /** Receives every read failure from any thread, so that no caller can hide corruption. */
@@ -237,10 +197,6 @@ export class Generation {
     const damage = damageOf(error);
     if (damage !== undefined) this.onDamage?.(damage);
   };
-
-  get borrowerCount(): number {
-    return this.#borrowers.size;
-  }
 
   putRevision(key: Uint8Array, value: Uint8Array): void {
     this.#putBytes += key.length + value.length;
@@ -275,44 +231,6 @@ export class Generation {
   handOver(clone: Generation): void {
     this.echo = undefined;
     [clone.#batch, this.#batch] = [this.#batch, clone.#batch];
-  }
-
-  /** See compactRange, which must be available. */
-  async compact(signal: AbortSignal): Promise<void> {
-    await this.#limitSteps();
-    const either = AbortSignal.any([signal, this.#ended.signal]);
-    either.throwIfAborted();
-    // `state` answers nothing once the store is closing, which waits for this call.
-    const isIdle = (): boolean =>
-      ['flushes', 'compactions'].every(
-        (jobs) => native.db_get_property(this.#db, `rocksdb.num-running-${jobs}`) === '0',
-      );
-    await this.#track(compactRange(this.#db, this.#columns, either, isIdle)).catch(
-      (error: unknown) => {
-        this.noteFailure(error);
-        throw error;
-      },
-    );
-  }
-
-  /** Frees the space of files that RocksDB has deleted, without waiting for the next poll. */
-  async releaseSpace(): Promise<void> {
-    await this.#space?.look();
-  }
-
-  #limitSteps(): Promise<void> {
-    if (this.#closing !== undefined || !canCompact()) return Promise.resolve();
-    // The call fails if the options cannot be saved, but RocksDB applies them anyway.
-    this.#limiting ??= this.#track(
-      setOptions(this.#db, this.#columns, stepOptionsOf(this.flushBytes, this.stepBytes)),
-    ).catch(() => undefined);
-    return this.#limiting;
-  }
-
-  #track(call: Promise<void>): Promise<void> {
-    const tracked = call.finally(() => this.#calls.delete(tracked));
-    this.#calls.add(tracked);
-    return tracked;
   }
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
@@ -406,50 +324,11 @@ export class Generation {
 
   /**
    * Makes all writes so far survive a power loss. RocksDB syncs its tables itself and every write
-   * is already in a log file, so fsyncing the logs suffices and needs no native thread. A log that
-   * disappears meanwhile was replaced by synced tables.
+   * is already in a log file, so fsyncing the logs suffices and needs no native thread.
    */
   sync(): Promise<void> {
     assert(this.#closing === undefined, 'sync of a closed store');
-    return this.#track(this.#sync());
-  }
-
-  async #sync(): Promise<void> {
-    try {
-      // Listed before anything is awaited: a log made later holds only later writes.
-      const logs = readdirSync(this.path).filter((name) => name.endsWith('.log'));
-      const synced = new Map<string, number>();
-      for (const log of logs) {
-        const sizeBytes = await syncFile(path.join(this.path, log), { mayBeMissing: true });
-        if (sizeBytes !== undefined) synced.set(log, sizeBytes);
-      }
-      await this.#syncedLogs.add(synced);
-    } catch (cause) {
-      throw new StoreFatalError(`cannot sync ${this.path}: ${messageOf(cause)}`, { cause });
-    }
-  }
-
-  whenLogCaughtUp(): Promise<void> {
-    return this.#logWriteback.whenCaughtUp();
-  }
-
-  /** Bytes of the files, logs included. */
-  async physicalSizeBytes(): Promise<number> {
-    let sizeBytes = 0;
-    for (const name of await readdir(this.path)) {
-      const found = await stat(path.join(this.path, name)).catch(() => undefined);
-      sizeBytes += found?.size ?? 0;
-    }
-    return sizeBytes;
-  }
-
-  /** Waits until all borrowers have closed. */
-  async whenIdle(): Promise<void> {
-    for (const borrower of this.#borrowers) await borrower.whenClosed;
-  }
-
-  async closeBorrowers(): Promise<void> {
-    await Promise.all([...this.#borrowers].map((borrower) => borrower.close()));
+    return this.borrowers.track(this.files.syncLogs());
   }
 
   /** Closes the borrowers and the database. */
@@ -459,14 +338,9 @@ export class Generation {
   }
 
   async #close(): Promise<void> {
-    this.#ended.abort(new GenerationBuildError('the store is closing'));
-    await this.closeBorrowers();
-    await Promise.allSettled([
-      ...this.#calls,
-      this.#writeback.whenIdle(),
-      this.#logWriteback.whenIdle(),
-      this.#space?.close(),
-    ]);
+    this.compactor.stop();
+    await this.borrowers.closeReaders();
+    await Promise.allSettled([...this.borrowers.calls, this.files.close()]);
     await new Promise<void>((resolve, reject) => {
       native.db_close(this.#db, (error) => {
         if (error === null) resolve();
@@ -484,29 +358,16 @@ export class Generation {
       throw new StoreFatalError(`cannot write to ${this.path}: ${messageOf(cause)}`, { cause });
     }
     this.#wasWritten = true;
-    this.#logWriteback.wrote(putBytes);
-    this.#lookForFiles(putBytes);
+    this.files.wrote(putBytes);
     this.#revisionBytes += putBytes;
     // About when RocksDB flushes the revisions: the logs then hold two flushes at most.
     if (this.#revisionBytes >= this.flushBytes) this.#flushMeta();
-    this.#writeback.wake();
-  }
-
-  #lookForFiles(putBytes: number): void {
-    this.#bytesSinceLook += putBytes;
-    // A small disk needs its space back at once, and has small files.
-    if (this.#bytesSinceLook < RELEASE_LOOK_BYTES || this.flushBytes < FLUSH_BYTES_MAX) return;
-    this.#bytesSinceLook = 0;
-    this.#space ??= new SpaceRelease(
-      this.path,
-      (name) => this.#closing !== undefined || this.state.hasTable(name),
-    );
-    void this.#space.look();
+    this.files.tables.wake();
   }
 
   #flushMeta(): void {
     this.#revisionBytes = 0;
-    if (this.#limiting === undefined) void this.#limitSteps();
+    void this.compactor.limitSteps();
     const ballast = new Uint8Array(BALLAST_BYTES);
     const batch = native.batch_init();
     native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);

@@ -47,7 +47,7 @@ export async function reclaim(live: Generation, inUseBytes: number): Promise<str
   const ended = new AbortController();
   const guarding = guardRoom(live, ended);
   try {
-    await live.compact(ended.signal);
+    await live.compactor.compact(ended.signal);
   } finally {
     ended.abort();
     await guarding;
@@ -58,7 +58,7 @@ export async function reclaim(live: Generation, inUseBytes: number): Promise<str
     if (stale.length === 0 || waitedMs >= STALE_WAIT_MS) break;
     await sleep(RECLAIM_POLL_MS);
   }
-  await live.releaseSpace();
+  await live.files.releaseSpace();
   return stale;
 }
 
@@ -67,7 +67,7 @@ async function guardRoom(live: Generation, ended: AbortController): Promise<void
   const leastBytes = keptFreeBytes(live.path);
   let mostBytes = 0;
   while (!ended.signal.aborted) {
-    void live.releaseSpace();
+    void live.files.releaseSpace();
     const space = await diskSpaceOf(live.path).catch(() => undefined);
     mostBytes = Math.max(mostBytes, space?.freeBytes ?? 0);
     if (space !== undefined && space.freeBytes < leastBytes) {

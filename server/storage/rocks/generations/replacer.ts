@@ -81,7 +81,7 @@ export class Replacer {
 
   /** Resolves when the old generations are deleted, except those that a view still reads. */
   async whenRetired(): Promise<void> {
-    const idle = [...this.#retiring].filter(([generation]) => generation.borrowerCount === 0);
+    const idle = [...this.#retiring].filter(([generation]) => generation.borrowers.count === 0);
     await Promise.allSettled(idle.map(([, retired]) => retired));
   }
 
@@ -188,7 +188,9 @@ export class Replacer {
   /** Aborts work in progress. Afterwards only the live generation is open. */
   async close(): Promise<void> {
     this.#closing.abort(new GenerationBuildError('the store is closing'));
-    await Promise.all([this.#host.live(), ...this.#spare].map((one) => one.closeBorrowers()));
+    await Promise.all(
+      [this.#host.live(), ...this.#spare].map((one) => one.borrowers.closeReaders()),
+    );
     await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
     // The raft log may have recorded their snapshot, so the next start decides on them.
     await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
@@ -317,7 +319,7 @@ export class Replacer {
   }
 
   #retire(generation: Generation): void {
-    const retired = generation
+    const retired = generation.borrowers
       .whenIdle()
       .then(() => this.#generations.discard(generation, this.#closing.signal));
     this.#retiring.set(generation, retired);

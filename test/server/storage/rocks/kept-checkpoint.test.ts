@@ -9,10 +9,8 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { KeptCheckpoint } from '../../../../server/storage/rocks/generations/index-checkpoint.ts';
-import {
-  type PendingCheckpoint,
-  RocksBackend,
-} from '../../../../server/storage/rocks/rocks-backend.ts';
+import type { PendingCheckpoint } from '../../../../server/storage/rocks/generations/live-checkpoint.ts';
+import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, replaceContents, temporaryDirectory } from './temporary-store.ts';
 
 const PIECES = [new Uint8Array(100_000).fill(7), Uint8Array.of(1, 2, 3), new Uint8Array(0)];
