@@ -2,9 +2,8 @@
 // like a restart from disk.
 
 import type { Scheduler } from '../../lib/process/scheduler.ts';
-import type { FoundCluster } from '../member/boot/bootstrap.ts';
-import type { StorageOptions } from '../member/boot/open-storage.ts';
 import type { MemberStorage } from '../member/parts/member-storage.ts';
+import type { FoundCluster, StorageOptions } from '../member/parts/storage-options.ts';
 import { readPosition } from '../node/entry-applier.ts';
 import { MemoryLog } from '../raft/memory-log.ts';
 import { EMPTY_HARD_STATE } from '../raft/restart.ts';

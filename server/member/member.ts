@@ -26,43 +26,28 @@ import { countFailedPromotion } from '../node/metrics.ts';
 import { Node, type NodeDeps } from '../node/node.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import { keptLogBytesMax } from '../node/space/plan-space.ts';
-import type { VersionMonitorDeps } from '../node/version-monitor.ts';
 import { WatchPump } from '../node/watch-pump.ts';
 import { DEFAULT_MAX_UNCOMMITTED_BYTES } from '../raft/limits.ts';
 import { RawNode } from '../raft/raw-node.ts';
-import type { Message, SoftState } from '../raft/types.ts';
 import type { RepairMachine } from '../repair/repair-machine.ts';
 import { V2Traffic } from '../v2/traffic.ts';
 import { adoptMembership } from './boot/adopt-membership.ts';
 import { foundCluster } from './boot/bootstrap.ts';
 import { warnOfMissingMembers } from './boot/missing-members.ts';
-import type { StorageOptions } from './boot/open-storage.ts';
 import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
 import { DiskHealth } from './disk/disk-health.ts';
 import { createCallAccess } from './parts/call-access.ts';
-import { ClusterChanges, type ClusterPortDeps } from './parts/cluster-changes.ts';
+import { ClusterChanges } from './parts/cluster-changes.ts';
 import { IndexKeeper } from './parts/index-keeper.ts';
 import { WATCH_HEAP_RATIO } from './parts/limits.ts';
-import type { MemberEdges } from './parts/member-edges.ts';
+import type { MemberEdges, NetworkHooks } from './parts/member-edges.ts';
 import { timeOf } from './parts/member-host.ts';
 import type { MemberParts, Parts } from './parts/member-parts.ts';
 import type { MemberStorage } from './parts/member-storage.ts';
 import { findMemoryBudget, logMemoryBudget } from './parts/memory-limit.ts';
-import { createRaftMembership, type MembershipListener } from './parts/raft-membership.ts';
+import { createRaftMembership } from './parts/raft-membership.ts';
+import type { StorageOptions } from './parts/storage-options.ts';
 import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
-
-/** Callbacks into the peer network and the listeners, which are created after the member. */
-export interface NetworkHooks {
-  readonly send: (messages: readonly Message[]) => void;
-  /** Flushes this turn's responses. */
-  readonly flush: () => void;
-  readonly onLeaderChanged: (state: SoftState) => void;
-  readonly onChanged: MembershipListener;
-  readonly onRestored: () => void;
-  readonly activeSinceMs: ClusterPortDeps['activeSinceMs'];
-  readonly promoteAtLeader: ClusterPortDeps['promoteAtLeader'];
-  readonly othersVersions: VersionMonitorDeps['othersVersions'];
-}
 
 export interface MemberHooks {
   readonly network: NetworkHooks;

@@ -8,7 +8,7 @@ import type { Prng } from '../../lib/base/prng.ts';
 import type { BootstrapLog } from '../../server/cluster/bootstrap.ts';
 import type { ServerConfig } from '../../server/config/config.ts';
 import { configOf } from '../../server/embed/flag-config.ts';
-import type { FoundCluster } from '../../server/member/boot/bootstrap.ts';
+import type { FoundCluster } from '../../server/member/parts/storage-options.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import type { Entry, Message, SoftState } from '../../server/raft/types.ts';
 import { NO_RECORD } from '../../server/repair/repair-record.ts';

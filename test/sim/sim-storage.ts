@@ -3,10 +3,10 @@
 
 import { must } from '../../lib/base/assert.ts';
 import { continueLog, createLog, positionFault } from '../../server/member/boot/open-log.ts';
-import type { StorageOptions } from '../../server/member/boot/open-storage.ts';
 import { findLog } from '../../server/member/boot/raft-log.ts';
 import type { DataDirectory } from '../../server/member/disk/disk-ports.ts';
 import type { Databases, MemberStorage } from '../../server/member/parts/member-storage.ts';
+import type { StorageOptions } from '../../server/member/parts/storage-options.ts';
 import { readPosition } from '../../server/node/entry-applier.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import type { ScrubbedStore } from '../../server/storage/scrub/scrubbed-store.ts';

@@ -7,7 +7,6 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../../lib/base/version.ts';
 import {
   BootstrapError,
-  type BootstrapLog,
   bootstrapLog,
   type InitialCluster,
   initialCluster,
@@ -33,19 +32,10 @@ import { verifyBootstrap, verifyJoinExisting } from '../../config/initial-cluste
 import { StartError } from '../../host/start-error.ts';
 import { type ReplacementRecord, readReplacement } from '../../storage/disk-records.ts';
 import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
+import type { FoundCluster } from '../parts/storage-options.ts';
 import { findLocalAddress } from '../sockets/local-address.ts';
 import { peerClientTls } from '../sockets/peer-client-tls.ts';
 import { withDiscoveredMembers } from './discovered-members.ts';
-
-/** A new member's identity and initial state. */
-export interface FoundCluster {
-  readonly memberId: bigint;
-  readonly clusterId: bigint;
-  /** The first entries of a new cluster. Undefined when joining, since the leader sends the log. */
-  readonly log: BootstrapLog | undefined;
-  /** The peers that a joining member uses until it learns the membership from the log. */
-  readonly others: readonly Member[];
-}
 
 /** Throws StartError when the configuration or the running cluster allows no such member. */
 export async function foundCluster(given: ServerConfig, logger: Logger): Promise<FoundCluster> {

@@ -12,14 +12,8 @@ import type { ConfState } from '../../raft/types.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
+import type { LoneMember } from '../parts/storage-options.ts';
 import type { LogOnDisk } from './open-log.ts';
-
-/** The member that continues alone. */
-export interface LoneMember {
-  readonly name: string;
-  readonly peerUrls: readonly string[];
-  readonly clusterToken: string;
-}
 
 export interface LoneStore {
   readonly backend: RocksBackend;

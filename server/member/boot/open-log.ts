@@ -13,8 +13,8 @@ import { EMPTY_HARD_STATE } from '../../raft/restart.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
 import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
-import type { FoundCluster } from './bootstrap.ts';
-import type { OpenStorage, StorageOptions } from './open-storage.ts';
+import type { FoundCluster, StorageOptions } from '../parts/storage-options.ts';
+import type { OpenStorage } from './open-storage.ts';
 import type { FoundLog } from './raft-log.ts';
 
 /** The contents of a new or existing log. */

@@ -5,8 +5,6 @@
 
 import { existsSync } from 'node:fs';
 import { must } from '../../../lib/base/assert.ts';
-import type { StoreCompression } from '../../../lib/base/backend.ts';
-import type { Logger } from '../../../lib/base/logger.ts';
 import { isFullDisk, messageOf } from '../../../lib/base/message-of.ts';
 import { hasCode } from '../../../lib/process/files.ts';
 import { StartError } from '../../host/start-error.ts';
@@ -32,15 +30,15 @@ import {
 } from '../../storage/rocks/generations/generation-directory.ts';
 import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
 import { RocksBackend, type RocksBackendOptions } from '../../storage/rocks/rocks-backend.ts';
-import { SnapDirectory, type SnapMetrics } from '../../storage/snap/snap-directory.ts';
+import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { releaseReserve } from '../../storage/wal/reserve-names.ts';
 import { setLogAside } from '../../storage/wal/set-log-aside.ts';
-import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
+import { Wal } from '../../storage/wal/wal.ts';
 import { WalError } from '../../storage/wal/wal-error.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
-import type { FoundCluster } from './bootstrap.ts';
+import type { FoundCluster, LoneMember, StorageOptions } from '../parts/storage-options.ts';
 import { databaseFiles, openSpill } from './database-files.ts';
-import { createLogOfStore, type LoneMember } from './force-new-cluster.ts';
+import { createLogOfStore } from './force-new-cluster.ts';
 import { continueLog, createLog, type LogOnDisk, positionFault } from './open-log.ts';
 import {
   adoptDatabase,
@@ -57,33 +55,6 @@ export interface OpenStorage extends MemberStorage {
   readonly backend: RocksBackend;
   readonly wal: Wal;
   readonly snapshots: SnapDirectory;
-}
-
-export interface StorageOptions {
-  readonly dataDir: string;
-  /** Empty: member/wal under dataDir. */
-  readonly walDir: string;
-  readonly logger: Logger;
-  /** Defragment at start if that frees this many megabytes. 0 disables it. */
-  readonly defragThresholdMegabytes: number;
-  /** See MemoryBudget. */
-  readonly flushBytes?: number;
-  readonly threadCount?: number;
-  /** A nearly full disk raises NOSPACE, so temporary files must not fill it. */
-  readonly keepsReserve?: boolean;
-  readonly quotaBytes?: number;
-  readonly compression?: StoreCompression;
-  readonly wal: WalOptions;
-  readonly snapMetrics?: SnapMetrics;
-  /** Called before anything is opened, to review or repair a store that is marked as damaged. */
-  readonly recover?: (() => Promise<void>) | undefined;
-  /** Set with --force-new-cluster. */
-  readonly forceNewCluster: LoneMember | undefined;
-  /**
-   * Bootstraps a member whose disk is empty. Rejects with StartError if the configuration does not
-   * allow it.
-   */
-  readonly foundCluster: () => Promise<FoundCluster>;
 }
 
 /**

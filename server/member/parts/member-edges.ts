@@ -12,12 +12,15 @@ import type {
 import type { ServerConfig } from '../../config/config.ts';
 import type { Logging } from '../../log/logging.ts';
 import type { LeaderLeases, LeaseAccess } from '../../node/lease-access.ts';
+import type { VersionMonitorDeps } from '../../node/version-monitor.ts';
+import type { Message, SoftState } from '../../raft/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { RepairPeers } from '../disk/disk-ports.ts';
-import type { NetworkHooks } from '../member.ts';
+import type { ClusterPortDeps } from './cluster-changes.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';
+import type { MembershipListener } from './raft-membership.ts';
 
 export interface EdgeContext {
   readonly config: ServerConfig;
@@ -47,6 +50,19 @@ export interface PeerPorts {
   readonly leases: LeaseAccess;
   /** A remaining member has reported that this one was removed. */
   readonly onRemoved: () => void;
+}
+
+/** Callbacks into the peer network and the listeners, which are created after the member. */
+export interface NetworkHooks {
+  readonly send: (messages: readonly Message[]) => void;
+  /** Flushes this turn's responses. */
+  readonly flush: () => void;
+  readonly onLeaderChanged: (state: SoftState) => void;
+  readonly onChanged: MembershipListener;
+  readonly onRestored: () => void;
+  readonly activeSinceMs: ClusterPortDeps['activeSinceMs'];
+  readonly promoteAtLeader: ClusterPortDeps['promoteAtLeader'];
+  readonly othersVersions: VersionMonitorDeps['othersVersions'];
 }
 
 export interface MemberLinks extends NetworkHooks {

@@ -8,11 +8,11 @@ import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { RaftOptions } from '../../raft/config.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
-import type { StorageOptions } from '../boot/open-storage.ts';
 import type { DataDirectory } from '../disk/disk-ports.ts';
 import type { EdgeContext, MemberEdges } from './member-edges.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';
+import type { StorageOptions } from './storage-options.ts';
 
 export interface MemberHost {
   /** Throws StartError. */

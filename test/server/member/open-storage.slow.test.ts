@@ -22,8 +22,8 @@ import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { EntryType } from '../../../lib/proto/gen/raft.ts';
 import { bootstrapLog, initialCluster } from '../../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../../server/cluster/member.ts';
-import type { LoneMember } from '../../../server/member/boot/force-new-cluster.ts';
 import { type OpenStorage, openStorage } from '../../../server/member/boot/open-storage.ts';
+import type { LoneMember } from '../../../server/member/parts/storage-options.ts';
 import { allRevisions } from '../../support/all-revisions.ts';
 
 const NAMES = ['a', 'b', 'c'];

@@ -21,10 +21,11 @@ import { GenerationBuildError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
 import { COPY_ROUNDS_MAX, SLICE_BYTES, VIEW_ROWS } from '../limits.ts';
+import { STAT_KEY } from '../own-keys.ts';
 import { Accounting } from '../records/accounting.ts';
 import { BlockLayout } from '../records/block-layout.ts';
 import { endOf } from '../records/layout.ts';
-import { MetaKeyScratch, STAT_KEY } from '../records/meta-buckets.ts';
+import { MetaKeyScratch } from '../records/meta-buckets.ts';
 import { roomCheck } from '../room-check.ts';
 import { Pacer } from './pacer.ts';
 

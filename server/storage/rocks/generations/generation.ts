@@ -27,7 +27,7 @@ import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
 import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
 import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limits.ts';
-import { BALLAST_KEY } from '../records/meta-buckets.ts';
+import { BALLAST_KEY } from '../own-keys.ts';
 import { RowStream } from '../records/row-stream.ts';
 import { type Borrower, Borrowers } from './borrowers.ts';
 import { Compactor } from './compactor.ts';

@@ -16,9 +16,9 @@ import { BLOCK_BYTES_MAX, SMALL_BLOCK_BYTES } from '../../blocks/limits.ts';
 import { StoreOpenError } from '../errors.ts';
 import type { Generation } from '../generations/generation.ts';
 import { READ_BLOCKS_MAX } from '../limits.ts';
+import { directoryKey } from '../own-keys.ts';
 import { BlockReader, readBlocks } from './block-reader.ts';
 import { endOf, type Layout, type RecordName, type ScanRange } from './layout.ts';
-import { directoryKey } from './meta-buckets.ts';
 import { RevisionSet } from './revision-set.ts';
 
 export class BlockLayout implements Layout {

@@ -5,8 +5,8 @@
 import { mainOf, type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
 import type { Generation } from '../generations/generation.ts';
 import { SLICE_ROWS } from '../limits.ts';
+import { UNFINISHED_KEY } from '../own-keys.ts';
 import { type Layout, scanFrom } from './layout.ts';
-import { UNFINISHED_KEY } from './meta-buckets.ts';
 
 /** The mark's value: the key of the first record to roll back. */
 function markOf(main: number): Uint8Array {

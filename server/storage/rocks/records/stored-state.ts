@@ -6,16 +6,11 @@ import type { DirectoryPage } from '../../blocks/block-directory.ts';
 import { EntryList } from '../../blocks/entry-list.ts';
 import { StoreOpenError } from '../errors.ts';
 import type { Generation } from '../generations/generation.ts';
+import { directoryPageOf, STAT_KEY, UNFINISHED_KEY } from '../own-keys.ts';
 import { Accounting } from './accounting.ts';
 import { BlockLayout } from './block-layout.ts';
 import type { Layout } from './layout.ts';
-import {
-  bucketOfKey,
-  directoryPageOf,
-  MetaBuckets,
-  STAT_KEY,
-  UNFINISHED_KEY,
-} from './meta-buckets.ts';
+import { bucketOfKey, MetaBuckets } from './meta-buckets.ts';
 import { rollBackPartial } from './partial-transactions.ts';
 import { RowLayout } from './row-layout.ts';
 

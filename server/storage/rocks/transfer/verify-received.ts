@@ -11,8 +11,8 @@ import { GenerationBuildError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
 import { VIEW_ROWS } from '../limits.ts';
+import { STAT_KEY } from '../own-keys.ts';
 import { BlockLayout } from '../records/block-layout.ts';
-import { STAT_KEY } from '../records/meta-buckets.ts';
 import { loadState } from '../records/stored-state.ts';
 
 export interface Verification {
