@@ -8,7 +8,7 @@ const BARE_CHANGES: Readonly<Record<string, string>> = {
   // They write piece by piece, and then sync the file and its directory.
   'ctl/part-file.ts': 'open',
   'lib/bucket/folder-bucket.ts': 'open',
-  'server/storage/rocks/generations/generation-directory.ts': 'truncate',
+  'server/storage/rocks/opening/generation-directory.ts': 'truncate',
   'server/storage/rocks/generations/index-checkpoint.ts': 'link open',
   'server/storage/rocks/transfer/file-stream.ts': 'open',
   'server/storage/snapshot-receive.ts': 'open',
@@ -27,9 +27,9 @@ const BARE_CHANGES: Readonly<Record<string, string>> = {
   'server/member/disk/file-checks.ts': 'link',
   'server/storage/data-dir.ts': 'writeFile',
   'server/storage/log-spill.ts': 'open',
-  'server/storage/rocks/opening/blank-block.ts': 'open',
-  'server/storage/rocks/opening/salvage-store.ts': 'truncate',
-  'server/storage/rocks/opening/stopped-store.ts': 'symlink',
+  'server/storage/rocks/offline/blank-block.ts': 'open',
+  'server/storage/rocks/offline/salvage-store.ts': 'truncate',
+  'server/storage/rocks/offline/stopped-store.ts': 'symlink',
   'server/storage/rocks/transfer/links.ts': 'link',
   'server/storage/rocks/writeback/space-release.ts': 'open',
 };

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { printLine } from '../../lib/process/output.ts';
-import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
+import { exportSnapshot } from '../../server/storage/rocks/snapshots/snapshot-file.ts';
 
 const recordCount = Number(process.argv[2] ?? 1_000_000);
 const VALUE = new Uint8Array(340).fill(7);

@@ -6,7 +6,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { remove, replaceFile } from '../../lib/process/durable-files.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
-import { hasStore } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { hasStore } from '../../server/storage/rocks/opening/generation-directory.ts';
 import { readSaved } from './saved-database.ts';
 
 /** Resolves with whether there was a store to convert. */

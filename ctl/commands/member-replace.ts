@@ -21,7 +21,7 @@ import {
 } from '../../server/storage/disk-records.ts';
 import type { DiskFile } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { isStoreLocked } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { isStoreLocked } from '../../server/storage/rocks/opening/generation-directory.ts';
 import { RecordType } from '../../server/storage/wal/record-encoder.ts';
 import { RecordReader } from '../../server/storage/wal/record-reader.ts';
 import { listSegments } from '../../server/storage/wal/segment-name.ts';

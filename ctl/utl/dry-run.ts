@@ -28,7 +28,7 @@ import {
 import { type DataPaths, dataPaths, inspectDataDir } from '../../server/storage/data-dir.ts';
 import { readReplacement } from '../../server/storage/disk-records.ts';
 import { ownerProblem, rootProblem } from '../../server/storage/file-owners.ts';
-import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { holdsWrites } from '../../server/storage/rocks/opening/generation-directory.ts';
 import { SnapDirectory } from '../../server/storage/snap/snap-directory.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
 import { parseImage } from '../../server/v2/image-reader.ts';

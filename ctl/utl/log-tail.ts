@@ -7,8 +7,11 @@ import { messageOf } from '../../lib/base/message-of.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { exportSnapshot, importSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
+import {
+  exportSnapshot,
+  importSnapshot,
+} from '../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { type LogContents, readLog, validSnapshots } from '../../server/storage/wal/read-log.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
 import { LEASE_TTL_SECONDS_MIN } from '../backup/limits.ts';

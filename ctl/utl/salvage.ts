@@ -13,7 +13,7 @@ import type { DataPaths } from '../../server/storage/data-dir.ts';
 import {
   type SalvagedStore,
   salvageStore,
-} from '../../server/storage/rocks/opening/salvage-store.ts';
+} from '../../server/storage/rocks/offline/salvage-store.ts';
 import { exportWithLogTail, hasWrites, readLogTail, storedIn, type Target } from './log-tail.ts';
 import { KEY_BUCKET, MetaKey, mainRevision, revisionKey } from './revision-record.ts';
 import { Losses } from './salvage-losses.ts';

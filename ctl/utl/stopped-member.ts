@@ -14,11 +14,11 @@ import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { isSalvageable, StoreOpenError } from '../../server/storage/rocks/errors.ts';
-import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
-import { openStoppedStore } from '../../server/storage/rocks/opening/stopped-store.ts';
+import { openStoppedStore } from '../../server/storage/rocks/offline/stopped-store.ts';
+import { holdsWrites } from '../../server/storage/rocks/opening/generation-directory.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
+import { exportSnapshot } from '../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openPartFile } from '../part-file.ts';
 import {
   applyLogTail,

@@ -19,15 +19,15 @@ import { writeOut } from '../../lib/process/output.ts';
 import { readTenantRecords } from '../../server/auth/tenant-records.ts';
 import { indexOf } from '../../server/storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
-import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
-import { hasStore } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { readReceivedPointer } from '../../server/storage/rocks/generations/pointer.ts';
 import {
   openStoppedStore,
   type StoppedStore,
-} from '../../server/storage/rocks/opening/stopped-store.ts';
+} from '../../server/storage/rocks/offline/stopped-store.ts';
+import { hasStore } from '../../server/storage/rocks/opening/generation-directory.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
+import { exportSnapshot } from '../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { parseSnapDatabaseName } from '../../server/storage/snap/snap-file.ts';
 import { PROGRESS_LINE_MS } from '../limits.ts';
 import { Progress } from '../progress.ts';

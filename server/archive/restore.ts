@@ -3,8 +3,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../../lib/base/assert.ts';
-import { exportSnapshot } from '../storage/rocks/bulk/snapshot-file.ts';
 import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
+import { exportSnapshot } from '../storage/rocks/snapshots/snapshot-file.ts';
 import type { ReplayTarget } from './find-replay.ts';
 import type { Digest } from './records.ts';
 import type { Replay } from './replay.ts';

@@ -9,7 +9,7 @@ import type { MemberParts } from '../member/parts/member-parts.ts';
 import type { MemberStorage } from '../member/parts/member-storage.ts';
 import type { StorageOptions } from '../member/parts/storage-options.ts';
 import { RunningServer } from '../member/serve.ts';
-import { openSocketEdges } from '../member/sockets/socket-edges.ts';
+import { openSocketEdges } from '../member/socket-edges.ts';
 import { ScopedScheduler } from './scoped-scheduler.ts';
 
 export interface EmbeddedOptions

@@ -9,12 +9,6 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
 import { PAGE_BYTES } from './bbolt/limits.ts';
 import { META_PAGES, readStreamMark } from './bbolt/stream-layout.ts';
-import {
-  importSnapshot,
-  importStream,
-  paysForStream,
-  type RecordSink,
-} from './rocks/bulk/snapshot-file.ts';
 import type { Generation } from './rocks/generations/generation.ts';
 import {
   generationNumber,
@@ -23,8 +17,14 @@ import {
 } from './rocks/generations/pointer.ts';
 import { COMPRESSED_STORE_BYTES_MIN, SAMPLED_STREAM_BYTES } from './rocks/limits.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
+import {
+  importSnapshot,
+  importStream,
+  paysForStream,
+  type RecordSink,
+} from './rocks/snapshots/snapshot-file.ts';
+import { verifyReceived } from './rocks/snapshots/verify-received.ts';
 import { isFileStream, receiveFiles } from './rocks/transfer/file-stream.ts';
-import { verifyReceived } from './rocks/transfer/verify-received.ts';
 import { receiveDatabase } from './snapshot-receive.ts';
 
 export interface ReceiverDeps {

@@ -8,10 +8,10 @@ import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { makeDirectories, move } from '../../lib/process/durable-files.ts';
 import { ReceivedDatabases } from './received-databases.ts';
 import { StoreOpenError } from './rocks/errors.ts';
-import { findGeneration } from './rocks/generations/generation-directory.ts';
 import { GENERATION_NAME, generationName, writePointer } from './rocks/generations/pointer.ts';
+import { openStoppedStore } from './rocks/offline/stopped-store.ts';
+import { findGeneration } from './rocks/opening/generation-directory.ts';
 import { makeAsideFolder, setAside } from './rocks/opening/set-aside.ts';
-import { openStoppedStore } from './rocks/opening/stopped-store.ts';
 import { RocksBackend } from './rocks/rocks-backend.ts';
 import { verifyRecords } from './scrub/verify-records.ts';
 

@@ -4,7 +4,7 @@
 import { must } from '../../lib/base/assert.ts';
 import { continueLog, createLog, positionFault } from '../../server/member/boot/open-log.ts';
 import { findLog } from '../../server/member/boot/raft-log.ts';
-import type { DataDirectory } from '../../server/member/disk/disk-ports.ts';
+import type { DataDirectory } from '../../server/member/parts/disk-ports.ts';
 import type { Databases, MemberStorage } from '../../server/member/parts/member-storage.ts';
 import type { StorageOptions } from '../../server/member/parts/storage-options.ts';
 import { readPosition } from '../../server/node/entry-applier.ts';

@@ -27,7 +27,7 @@ import {
   holdsWrites,
   isStoreLocked,
   type StoreCheck,
-} from '../../storage/rocks/generations/generation-directory.ts';
+} from '../../storage/rocks/opening/generation-directory.ts';
 import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
 import { RocksBackend, type RocksBackendOptions } from '../../storage/rocks/rocks-backend.ts';
 import { SnapDirectory } from '../../storage/snap/snap-directory.ts';

@@ -13,8 +13,8 @@ import { BboltReader } from '../../storage/bbolt/bbolt-reader.ts';
 import { readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
 import { BboltError } from '../../storage/bbolt/page.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
-import { importSnapshot } from '../../storage/rocks/bulk/snapshot-file.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
+import { importSnapshot } from '../../storage/rocks/snapshots/snapshot-file.ts';
 import type { FoundLog } from './raft-log.ts';
 
 const COMPARED_ROWS = 1000;

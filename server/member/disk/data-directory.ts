@@ -10,7 +10,7 @@ import { segmentBytesOn } from '../../storage/disk-room.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { takePasswordRequest } from '../../storage/password-request.ts';
 import { lockedError } from '../../storage/rocks/errors.ts';
-import { isStoreLocked } from '../../storage/rocks/generations/generation-directory.ts';
+import { isStoreLocked } from '../../storage/rocks/opening/generation-directory.ts';
 import { keptFreeBytes } from '../../storage/rocks/room-check.ts';
 import {
   type Replacement,
@@ -18,8 +18,8 @@ import {
   stageStore,
   swapIn,
 } from '../../storage/store-replacement.ts';
+import type { DataDirectory } from '../parts/disk-ports.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
-import type { DataDirectory } from './disk-ports.ts';
 import { scrubbedFiles } from './file-checks.ts';
 
 export function openDataDirectory(config: ServerConfig): DataDirectory {

@@ -16,9 +16,9 @@ import { damageOf, isReadError } from '../../storage/rocks/errors.ts';
 import { CHECK_REST_PARTS } from '../../storage/scrub/limits.ts';
 import { Scrubber } from '../../storage/scrub/scrubber.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
+import type { DataDirectory, RepairPeers } from '../parts/disk-ports.ts';
 import type { MemberHost } from '../parts/member-host.ts';
 import type { Parts } from '../parts/member-parts.ts';
-import type { DataDirectory, RepairPeers } from './disk-ports.ts';
 import { type ClosedStore, isUsable, readOwnLog, replaceStore } from './repair-store.ts';
 
 export interface DiskKeeperDeps {

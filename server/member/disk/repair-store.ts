@@ -13,7 +13,7 @@ import type { DataPaths } from '../../storage/data-dir.ts';
 import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { Wal } from '../../storage/wal/wal.ts';
 import { type FoundLog, findLog } from '../boot/raft-log.ts';
-import type { DataDirectory, RepairPeers } from './disk-ports.ts';
+import type { DataDirectory, RepairPeers } from '../parts/disk-ports.ts';
 import { COPY_REQUEST_TRIES } from './limits.ts';
 
 export interface ClosedStore {

@@ -1,5 +1,5 @@
 // The interface to everything of a member that speaks over sockets: peers, clients and the archive.
-// sockets/socket-edges.ts implements it, and the simulator has its own. Types only.
+// socket-edges.ts implements it, and the simulator has its own. Types only.
 
 import type { RecentLog } from '../../archive/recent-log.ts';
 import type { Member } from '../../cluster/member.ts';
@@ -15,8 +15,8 @@ import type { LeaderLeases, LeaseAccess } from '../../node/lease-access.ts';
 import type { VersionMonitorDeps } from '../../node/version-monitor.ts';
 import type { Message, SoftState } from '../../raft/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
-import type { RepairPeers } from '../disk/disk-ports.ts';
 import type { ClusterPortDeps } from './cluster-changes.ts';
+import type { RepairPeers } from './disk-ports.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';

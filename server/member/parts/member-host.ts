@@ -8,7 +8,7 @@ import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { RaftOptions } from '../../raft/config.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
-import type { DataDirectory } from '../disk/disk-ports.ts';
+import type { DataDirectory } from './disk-ports.ts';
 import type { EdgeContext, MemberEdges } from './member-edges.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';

@@ -24,22 +24,21 @@ import {
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BlockDirectory } from '../blocks/block-directory.ts';
 import type { SweepHost } from './bulk/block-sweep.ts';
+import type { Successor } from './bulk/successor.ts';
 import { kindOf, Sweeps } from './bulk/sweeps.ts';
 import { BackendView } from './bulk/view.ts';
+import { CompressionWatch } from './compression-watch.ts';
 import { GenerationBuildError } from './errors.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
-import { CompressionWatch } from './generations/compression-watch.ts';
 import { Garbage } from './generations/garbage.ts';
 import type { Generation } from './generations/generation.ts';
-import { GenerationDirectory, type StoreCheck } from './generations/generation-directory.ts';
 import { KeptCheckpoint } from './generations/index-checkpoint.ts';
 import { LiveCheckpoint, type PendingCheckpoint } from './generations/live-checkpoint.ts';
 import { canCompact } from './generations/native-compaction.ts';
-import { Replacer } from './generations/replacer.ts';
-import type { Successor } from './generations/successor.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
 import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS, UNLIMITED_TRAINING_BYTES } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
+import { GenerationDirectory, type StoreCheck } from './opening/generation-directory.ts';
 import { STAT_KEY } from './own-keys.ts';
 import { BlockLayout } from './records/block-layout.ts';
 import { MetaKeyScratch } from './records/meta-buckets.ts';
@@ -47,6 +46,7 @@ import { markUnfinished, unmarkUnfinished } from './records/partial-transactions
 import { RevisionReader } from './records/revision-reader.ts';
 import { StagedRevisions } from './records/staged-revisions.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
+import { Replacer } from './replacer.ts';
 
 export interface RocksBackendOptions {
   /** The directory of generations: `<data-dir>/member/rocks`. */

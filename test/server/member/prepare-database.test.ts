@@ -12,7 +12,7 @@ import {
   finishTakeover,
   maybeDefragment,
 } from '../../../server/member/boot/prepare-database.ts';
-import { exportSnapshot } from '../../../server/storage/rocks/bulk/snapshot-file.ts';
+import { exportSnapshot } from '../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openStore, temporaryDirectory } from '../storage/rocks/temporary-store.ts';
 
 const INDEX_SEVEN = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 7);

@@ -7,13 +7,13 @@
 
 import { isFullScan } from '../../../../lib/base/backend.ts';
 import type { Generation } from '../generations/generation.ts';
-import type { Successor } from '../generations/successor.ts';
+import { Pacer } from '../generations/pacer.ts';
 import { CATCH_UP_RECORDS, SLICE_ROWS } from '../limits.ts';
 import { endOf, type Layout, scanFrom } from '../records/layout.ts';
 import { MetaKeyScratch } from '../records/meta-buckets.ts';
 import { loadState, type StoredState } from '../records/stored-state.ts';
-import { Pacer } from './pacer.ts';
 import { StoreThread } from './store-thread.ts';
+import type { Successor } from './successor.ts';
 
 export interface CopyJob {
   readonly live: Generation;

@@ -20,6 +20,7 @@ import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
 import { GenerationBuildError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
+import { Pacer } from '../generations/pacer.ts';
 import { COPY_ROUNDS_MAX, SLICE_BYTES, VIEW_ROWS } from '../limits.ts';
 import { STAT_KEY } from '../own-keys.ts';
 import { Accounting } from '../records/accounting.ts';
@@ -27,7 +28,6 @@ import { BlockLayout } from '../records/block-layout.ts';
 import { endOf } from '../records/layout.ts';
 import { MetaKeyScratch } from '../records/meta-buckets.ts';
 import { roomCheck } from '../room-check.ts';
-import { Pacer } from './pacer.ts';
 
 /** Buckets and their pairs, wherever they come from. Pairs come in ascending order. */
 type BucketSources = AsyncIterable<BucketSource> | Iterable<BucketSource>;

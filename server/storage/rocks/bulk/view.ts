@@ -12,9 +12,9 @@ import { Block } from '../../blocks/block.ts';
 import { StoreFatalError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
+import type { RowStream } from '../generations/row-stream.ts';
 import { VIEW_ROWS } from '../limits.ts';
 import { bucketOfKey, bucketStart } from '../records/meta-buckets.ts';
-import type { RowStream } from '../records/row-stream.ts';
 
 export type BucketName = 'key' | MetaBucket;
 

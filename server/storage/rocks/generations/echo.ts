@@ -3,10 +3,10 @@
 
 import type { External } from '@nxtedition/rocksdb/binding.js';
 import { noteBuffers } from '../../../../lib/process/garbage.ts';
-import { Pacer } from '../bulk/pacer.ts';
 import { GenerationBuildError } from '../errors.ts';
 import { ECHO_BYTES_MAX, SLICE_BYTES } from '../limits.ts';
 import type { Generation } from './generation.ts';
+import { Pacer } from './pacer.ts';
 
 export class Echo {
   /** The first write that failed, or undefined. */

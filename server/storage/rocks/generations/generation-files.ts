@@ -9,11 +9,11 @@ import { messageOf } from '../../../../lib/base/message-of.ts';
 import { syncFile } from '../../../../lib/process/durable-files.ts';
 import { StoreFatalError } from '../errors.ts';
 import { RELEASE_LOOK_BYTES } from '../limits.ts';
-import { SyncedLogsFile } from '../opening/synced-logs.ts';
 import { LogWriteback } from '../writeback/log-writeback.ts';
 import { SpaceRelease } from '../writeback/space-release.ts';
 import { TableWriteback } from '../writeback/table-writeback.ts';
 import type { RocksState } from './rocks-state.ts';
+import { SyncedLogsFile } from './synced-logs.ts';
 
 export class GenerationFiles {
   readonly tables: TableWriteback;

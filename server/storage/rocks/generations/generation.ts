@@ -28,12 +28,12 @@ import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision
 import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
 import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limits.ts';
 import { BALLAST_KEY } from '../own-keys.ts';
-import { RowStream } from '../records/row-stream.ts';
 import { type Borrower, Borrowers } from './borrowers.ts';
 import { Compactor } from './compactor.ts';
 import type { Echo } from './echo.ts';
 import { GenerationFiles } from './generation-files.ts';
 import { RocksState } from './rocks-state.ts';
+import { RowStream } from './row-stream.ts';
 import { openOptionsOf, stepBytesOn } from './tuning.ts';
 
 export type ColumnName = 'revisions' | 'meta';

@@ -5,12 +5,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../../lib/base/message-of.ts';
+import { readSyncedLogs } from '../generations/synced-logs.ts';
 import { TAIL_RECORDS } from '../limits.ts';
 import { FormatError } from './field-reader.ts';
 import { LastWrites } from './last-writes.ts';
 import { Manifest } from './manifest.ts';
 import { newReadBuffer, RecordLog } from './record-log.ts';
-import { readSyncedLogs } from './synced-logs.ts';
 import { judgeLogs, type LogSummary, type LogsVerdict } from './validate-logs.ts';
 
 export type GenerationVerdict =

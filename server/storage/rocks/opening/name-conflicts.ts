@@ -6,9 +6,9 @@ import path from 'node:path';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { codeOf } from '../errors.ts';
 import { GENERATION_NAME } from '../generations/pointer.ts';
+import { SYNCED_FILE } from '../generations/synced-logs.ts';
 import { CHECKPOINT_FILE } from '../limits.ts';
 import { ASIDE_DIRECTORY, setAside } from './set-aside.ts';
-import { SYNCED_FILE } from './synced-logs.ts';
 
 const FILES = ['CURRENT', SYNCED_FILE, CHECKPOINT_FILE].flatMap((name) => [name, `${name}.tmp`]);
 

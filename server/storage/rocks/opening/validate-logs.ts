@@ -7,9 +7,9 @@
 //   12.log 800..899    13.log 900..949    15.log 950..      whole, when tables hold all before 12.log
 //   12.log 800..899                       15.log 950..      13.log is missing
 
+import type { SyncedLogs } from '../generations/synced-logs.ts';
 import type { Manifest } from './manifest.ts';
 import type { RecordLogEnd } from './record-log.ts';
-import type { SyncedLogs } from './synced-logs.ts';
 
 export interface LogSummary {
   readonly name: string;

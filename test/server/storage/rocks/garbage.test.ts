@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
-import { LinkedFiles } from '../../../../server/storage/rocks/transfer/linked-files.ts';
+import { LinkedFiles } from '../../../../server/storage/rocks/snapshots/linked-files.ts';
 import { until } from '../../../support/until.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { exportSnapshot } from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
+import { exportSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
 const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));

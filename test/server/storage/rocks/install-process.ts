@@ -4,8 +4,8 @@
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
-import { importSnapshot } from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { importSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { receiveDatabase } from '../../../../server/storage/snapshot-receive.ts';
 
 const [, , directory = '', source = '', received = ''] = process.argv;

@@ -11,12 +11,12 @@ import { describe, expect, it } from 'vitest';
 import { META_BUCKETS } from '../../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import type { BucketSource } from '../../../../server/storage/bbolt/bbolt-writer.ts';
+import { GenerationBuildError } from '../../../../server/storage/rocks/errors.ts';
+import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import {
   exportSnapshot,
   importSnapshot,
-} from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
-import { GenerationBuildError } from '../../../../server/storage/rocks/errors.ts';
-import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+} from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, replaceContents, temporaryDirectory } from './temporary-store.ts';
 

@@ -5,9 +5,9 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { writeOut } from '../../../../lib/process/output.ts';
-import { exportSnapshot } from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
-import { exportInThread } from '../../../../server/storage/rocks/bulk/snapshot-thread.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { exportSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
+import { exportInThread } from '../../../../server/storage/rocks/snapshots/snapshot-thread.ts';
 
 const [, , directory = '', file = '', mode = ''] = process.argv;
 const store = await RocksBackend.open({ directory, logger: SILENT_LOGGER });

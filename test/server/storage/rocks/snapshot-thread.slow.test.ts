@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
-import { importSnapshot } from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
+import { importSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
 const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));

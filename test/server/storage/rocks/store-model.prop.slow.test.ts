@@ -13,12 +13,12 @@ import { crc32c } from '../../../../lib/base/crc32c.ts';
 import { Prng } from '../../../../lib/base/prng.ts';
 import { MvccStore } from '../../../../server/mvcc/store.ts';
 import { MemoryStore } from '../../../../server/storage/memory/memory-store.ts';
+import { hashStore } from '../../../../server/storage/rocks/bulk/store-hash.ts';
+import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import {
   exportSnapshot,
   importSnapshot,
-} from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
-import { hashStore } from '../../../../server/storage/rocks/bulk/store-hash.ts';
-import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+} from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { allRevisions } from '../../../support/all-revisions.ts';
 import { hashKv, range } from '../../../support/mvcc-harness.ts';
 import { seedsOr } from '../../../support/seeds.ts';

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { ReceivedDatabases } from '../../../../server/storage/received-databases.ts';
 import { markCompressed } from '../../../../server/storage/rocks/generations/compression.ts';
-import { LinkedFiles } from '../../../../server/storage/rocks/transfer/linked-files.ts';
+import { LinkedFiles } from '../../../../server/storage/rocks/snapshots/linked-files.ts';
 import { Pods } from '../../../support/pods.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

@@ -1,11 +1,11 @@
 // Samples what is written to a store that is not compressed, and reopens it with compression once
 // that pays. Its older tables stay as they are until RocksDB rewrites them.
 
-import type { Logger } from '../../../../lib/base/logger.ts';
-import { StoreFatalError } from '../errors.ts';
-import { REOPEN_TRIES, SAMPLED_BYTES } from '../limits.ts';
-import type { RocksBackend } from '../rocks-backend.ts';
-import { markCompressed, ValueSample } from './compression.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { StoreFatalError } from './errors.ts';
+import { markCompressed, ValueSample } from './generations/compression.ts';
+import { REOPEN_TRIES, SAMPLED_BYTES } from './limits.ts';
+import type { RocksBackend } from './rocks-backend.ts';
 
 export class CompressionWatch {
   readonly #store: RocksBackend;

@@ -5,12 +5,12 @@ import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
 import type { BboltFile } from '../../bbolt/bbolt-writer.ts';
+import { StoreThread } from '../bulk/store-thread.ts';
+import { ViewGate } from '../bulk/view-gate.ts';
 import { SnapshotExportError } from '../errors.ts';
 import { buffersOf } from '../free-buffers.ts';
 import { CHUNKS_IN_FLIGHT, VIEW_GATE_MS, VIEW_GATE_TRIES } from '../limits.ts';
 import type { RocksBackend } from '../rocks-backend.ts';
-import { StoreThread } from './store-thread.ts';
-import { ViewGate } from './view-gate.ts';
 
 export interface ViewOptions {
   readonly store: RocksBackend;

@@ -1,35 +1,35 @@
 // The edges of a real member: the peer transport, the services on their listeners, the audit log,
 // traces, the archive and the console.
 
-import { GrpcStatus } from '../../../lib/base/errors.ts';
-import type { Logger } from '../../../lib/base/logger.ts';
-import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../../lib/base/version.ts';
-import { fetchHashKv } from '../../cluster/transport/cluster-questions.ts';
-import type { PeerConnector } from '../../cluster/transport/peer-connector.ts';
-import { membersAt, statusAt } from '../../cluster/transport/repair-survey.ts';
-import { fetchStoreCopy } from '../../cluster/transport/store-copy.ts';
-import type { Listeners, ListenOptions } from '../../listen/types.ts';
-import { createAsker } from '../boot/bootstrap.ts';
-import type { RepairPeers } from '../disk/disk-ports.ts';
-import { finishReplacement } from '../disk/finish-replacement.ts';
-import { notePriority } from '../duties/leadership-duties.ts';
-import { leaseTtlSecondsMin } from '../member.ts';
-import { CALLS_GRACE_MS, HASH_QUESTION_MS } from '../parts/limits.ts';
-import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from '../parts/member-edges.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
-import { leaderLinks } from '../peers/leader-links.ts';
-import { openPeerListeners } from '../peers/peer-listeners.ts';
-import { createPeerNetwork, type PeerNetwork } from '../peers/peer-network.ts';
-import { QuotaSupport } from '../peers/quota-support.ts';
-import { openAudit } from '../services/open-audit.ts';
-import { openTracing } from '../services/open-tracing.ts';
-import { createServices, type ServiceExtras, type Services } from '../services/services.ts';
-import { warnOfBypasses } from '../services/tenancy.ts';
-import { clientOptions, openClientListeners, probeDuring } from './client-listeners.ts';
-import { logPeerCertificate } from './peer-client-tls.ts';
+import { GrpcStatus } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../lib/base/version.ts';
+import { fetchHashKv } from '../cluster/transport/cluster-questions.ts';
+import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
+import { membersAt, statusAt } from '../cluster/transport/repair-survey.ts';
+import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';
+import type { Listeners, ListenOptions } from '../listen/types.ts';
+import { createAsker } from './boot/bootstrap.ts';
+import { finishReplacement } from './disk/finish-replacement.ts';
+import { notePriority } from './duties/leadership-duties.ts';
+import { leaseTtlSecondsMin } from './member.ts';
+import type { RepairPeers } from './parts/disk-ports.ts';
+import { CALLS_GRACE_MS, HASH_QUESTION_MS } from './parts/limits.ts';
+import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from './parts/member-edges.ts';
+import type { MemberParts } from './parts/member-parts.ts';
+import { findMemoryBudget } from './parts/memory-limit.ts';
+import { leaderLinks } from './peers/leader-links.ts';
+import { openPeerListeners } from './peers/peer-listeners.ts';
+import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
+import { QuotaSupport } from './peers/quota-support.ts';
+import { clientOptions, openClientListeners, probeDuring } from './services/client-listeners.ts';
+import { openAudit } from './services/open-audit.ts';
+import { openTracing } from './services/open-tracing.ts';
+import { createServices, type ServiceExtras, type Services } from './services/services.ts';
+import { warnOfBypasses } from './services/tenancy.ts';
+import { logPeerCertificate } from './sockets/peer-client-tls.ts';
 
-const CALLER = 'member/sockets/socket-edges.ts';
+const CALLER = 'member/socket-edges.ts';
 
 export async function openSocketEdges(context: EdgeContext): Promise<MemberEdges> {
   const { config, logging, life } = context;
@@ -53,7 +53,7 @@ export async function openSocketEdges(context: EdgeContext): Promise<MemberEdges
     // The archive's code is loaded only if one is configured.
     openRecentLog: async (storage) => {
       if (config.archive === undefined) return undefined;
-      const { openRecentLog } = await import('../duties/log-archive.ts');
+      const { openRecentLog } = await import('./duties/log-archive.ts');
       return openRecentLog(config, storage, leaseTtlSecondsMin(config));
     },
     connect: (member, ports) => connect(context, member, ports, { audit, tracing }),
@@ -205,7 +205,7 @@ class MemberSockets {
     if (member.storage.files !== undefined) finishReplacement(member, logger);
     const [{ archive }, { recentLog }] = [config, member];
     if (archive !== undefined && recentLog !== undefined) {
-      const { startArchive } = await import('../duties/log-archive.ts');
+      const { startArchive } = await import('./duties/log-archive.ts');
       await life.start({
         name: 'archive',
         phase: 'archive',
@@ -216,7 +216,7 @@ class MemberSockets {
       });
     }
     if (config.listenConsoleUrls.length > 0) {
-      const { openConsole } = await import('../services/open-console.ts');
+      const { openConsole } = await import('./services/open-console.ts');
       await life.start({
         name: 'console',
         phase: 'clients',

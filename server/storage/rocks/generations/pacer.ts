@@ -1,8 +1,8 @@
 // Yields to the event loop during a long job, which calls `pause` between steps.
 
 import { nextTurn, sleep } from '../../../../lib/process/real-timers.ts';
-import type { Generation } from '../generations/generation.ts';
 import { FLUSH_POLL_MS, SLICE_MS } from '../limits.ts';
+import type { Generation } from './generation.ts';
 
 export class Pacer {
   #startedAt: number;

@@ -6,9 +6,9 @@ import { assert } from '../../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { EXPORT_PIECE_BYTES } from '../../limits.ts';
-import type { ViewOptions } from '../bulk/snapshot-thread.ts';
-import { type SentFile, sendFiles, streamBytesOf } from './file-stream.ts';
-import { linkFiles } from './links.ts';
+import { type SentFile, sendFiles, streamBytesOf } from '../transfer/file-stream.ts';
+import { linkFiles } from '../transfer/links.ts';
+import type { ViewOptions } from './snapshot-thread.ts';
 
 export class LinkedFiles {
   readonly totalBytes: number;

@@ -17,21 +17,21 @@ import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { makeDirectories, replaceFile, syncFile } from '../../../../lib/process/durable-files.ts';
 import { codeOf, lockedError, StoreOpenError } from '../errors.ts';
-import { type GenerationVerdict, inspectGeneration } from '../opening/inspect-generation.ts';
-import type { LastWrites } from '../opening/last-writes.ts';
-import { moveStrangers } from '../opening/name-conflicts.ts';
-import { makeAsideFolder, setAside } from '../opening/set-aside.ts';
-import { refuseNewerFormat } from '../opening/store-format.ts';
-import { removeInPieces } from '../writeback/space-release.ts';
-import { isMarkedCompressed, markCompressed } from './compression.ts';
-import { Generation } from './generation.ts';
+import { isMarkedCompressed, markCompressed } from '../generations/compression.ts';
+import { Generation } from '../generations/generation.ts';
 import {
   GENERATION_NAME,
   generationName,
   generationNumber,
   parsePointer,
   writePointer,
-} from './pointer.ts';
+} from '../generations/pointer.ts';
+import { removeInPieces } from '../writeback/space-release.ts';
+import { type GenerationVerdict, inspectGeneration } from './inspect-generation.ts';
+import type { LastWrites } from './last-writes.ts';
+import { moveStrangers } from './name-conflicts.ts';
+import { makeAsideFolder, setAside } from './set-aside.ts';
+import { refuseNewerFormat } from './store-format.ts';
 
 const CURRENT = 'CURRENT';
 

@@ -3,22 +3,22 @@
 // after its last reader. defragment.ts does the copying.
 
 import { rm } from 'node:fs/promises';
-import { AssertionError, assert } from '../../../../lib/base/assert.ts';
-import type { Logger } from '../../../../lib/base/logger.ts';
-import { messageOf } from '../../../../lib/base/message-of.ts';
-import { copyLiveRecords } from '../bulk/defragment.ts';
-import { GenerationBuildError, StoreFatalError } from '../errors.ts';
-import { BlockLayout } from '../records/block-layout.ts';
-import type { Layout } from '../records/layout.ts';
-import { loadState, type StoredState } from '../records/stored-state.ts';
-import { detachFiles, linkFiles } from '../transfer/links.ts';
-import { Echo } from './echo.ts';
-import type { Generation } from './generation.ts';
-import type { GenerationDirectory } from './generation-directory.ts';
-import { namedGeneration } from './generation-directory.ts';
-import { linkCheckpoint } from './index-checkpoint.ts';
-import { generationNumber } from './pointer.ts';
-import { Successor } from './successor.ts';
+import { AssertionError, assert } from '../../../lib/base/assert.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { copyLiveRecords } from './bulk/defragment.ts';
+import { Successor } from './bulk/successor.ts';
+import { GenerationBuildError, StoreFatalError } from './errors.ts';
+import { Echo } from './generations/echo.ts';
+import type { Generation } from './generations/generation.ts';
+import { linkCheckpoint } from './generations/index-checkpoint.ts';
+import { generationNumber } from './generations/pointer.ts';
+import type { GenerationDirectory } from './opening/generation-directory.ts';
+import { namedGeneration } from './opening/generation-directory.ts';
+import { BlockLayout } from './records/block-layout.ts';
+import type { Layout } from './records/layout.ts';
+import { loadState, type StoredState } from './records/stored-state.ts';
+import { detachFiles, linkFiles } from './transfer/links.ts';
 
 /** The backend whose database is replaced. */
 export interface ReplacerHost {

@@ -8,7 +8,11 @@ import type { BlockDirectory } from '../../blocks/block-directory.ts';
 import { BackendView } from '../bulk/view.ts';
 import { damageOf, StoreOpenError } from '../errors.ts';
 import { type ColumnName, Generation } from '../generations/generation.ts';
+import { SYNCED_FILE } from '../generations/synced-logs.ts';
 import { VIEW_ROWS } from '../limits.ts';
+import { type GenerationVerdict, inspectGeneration } from '../opening/inspect-generation.ts';
+import type { Manifest, ManifestTable } from '../opening/manifest.ts';
+import { refuseNewerFormat } from '../opening/store-format.ts';
 import { BlockLayout } from '../records/block-layout.ts';
 import { loadState } from '../records/stored-state.ts';
 import { type BlankedBlock, blankBlock } from './blank-block.ts';
@@ -19,11 +23,7 @@ import {
   readManifest,
   tableNamedIn,
 } from './drop-tables.ts';
-import { type GenerationVerdict, inspectGeneration } from './inspect-generation.ts';
-import type { Manifest, ManifestTable } from './manifest.ts';
 import { linkStore, type StoppedStoreOptions } from './stopped-store.ts';
-import { refuseNewerFormat } from './store-format.ts';
-import { SYNCED_FILE } from './synced-logs.ts';
 
 export interface SalvagedStore {
   /** Every row in it has passed its checksum. */

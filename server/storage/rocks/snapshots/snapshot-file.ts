@@ -9,13 +9,13 @@ import { type BboltFile, writeBboltFile } from '../../bbolt/bbolt-writer.ts';
 import { STREAM_CHUNK_BYTES } from '../../bbolt/limits.ts';
 import { BboltStreamReader } from '../../bbolt/stream-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
+import { isThreadFree, StoreThread } from '../bulk/store-thread.ts';
 import { buffersOf } from '../free-buffers.ts';
 import { paysFor } from '../generations/compression.ts';
 import type { Generation } from '../generations/generation.ts';
 import { CHUNKS_IN_FLIGHT, COMPRESSED_STORE_BYTES_MIN, SAMPLED_LEAVES } from '../limits.ts';
 import type { RocksBackend } from '../rocks-backend.ts';
 import { exportInThread } from './snapshot-thread.ts';
-import { isThreadFree, StoreThread } from './store-thread.ts';
 
 export interface SnapshotOptions {
   /** False skips the fsync, for a file that is read once and deleted. */

@@ -9,12 +9,12 @@ import type { HttpHandler } from '../../http/types.ts';
 import { listen } from '../../listen/listen.ts';
 import type { Listeners, ListenHandlers, ListenOptions } from '../../listen/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
-import { DAMAGED, registerRepairMetrics } from '../disk/disk-health.ts';
+import { DAMAGED, registerRepairMetrics } from '../parts/disk-health.ts';
 import type { EdgeContext } from '../parts/member-edges.ts';
 import { repairStatusServer } from '../peers/own-status.ts';
 import { openPeerListeners } from '../peers/peer-listeners.ts';
-import { listenerSockets } from './listener-sockets.ts';
-import { listenerTls } from './listener-tls.ts';
+import { listenerSockets } from '../sockets/listener-sockets.ts';
+import { listenerTls } from '../sockets/listener-tls.ts';
 
 export function clientOptions({ config, logging }: EdgeContext): ListenOptions {
   return {

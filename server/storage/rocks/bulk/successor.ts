@@ -1,11 +1,11 @@
 // The generation that a defragmentation fills. Until the copy catches up it only records deletions;
 // afterwards it mirrors every write. Its failures do not affect the live generation.
 
+import type { Generation } from '../generations/generation.ts';
 import { STAT_KEY } from '../own-keys.ts';
 import { Accounting } from '../records/accounting.ts';
 import type { Layout, RecordName } from '../records/layout.ts';
 import type { StagedRevisions } from '../records/staged-revisions.ts';
-import type { Generation } from './generation.ts';
 
 export class Successor {
   readonly generation: Generation;

@@ -4,8 +4,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { writeScratchFile } from '../../../../lib/process/durable-files.ts';
-import { deletionOf, Manifest, type ManifestTable } from './manifest.ts';
-import { framed } from './record-log.ts';
+import { deletionOf, Manifest, type ManifestTable } from '../opening/manifest.ts';
+import { framed } from '../opening/record-log.ts';
 
 export interface DroppedTable extends ManifestTable {
   readonly problem: string;

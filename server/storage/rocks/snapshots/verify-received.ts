@@ -6,7 +6,6 @@ import { at } from '../../../../lib/base/assert.ts';
 import type { Backend } from '../../../../lib/base/backend.ts';
 import type { Revision } from '../../../../lib/base/revision-key.ts';
 import { Block, type BlockEntry } from '../../blocks/block.ts';
-import type { RecordSink } from '../bulk/snapshot-file.ts';
 import { GenerationBuildError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
@@ -14,6 +13,7 @@ import { VIEW_ROWS } from '../limits.ts';
 import { STAT_KEY } from '../own-keys.ts';
 import { BlockLayout } from '../records/block-layout.ts';
 import { loadState } from '../records/stored-state.ts';
+import type { RecordSink } from './snapshot-file.ts';
 
 export interface Verification {
   /** Gets every record. */

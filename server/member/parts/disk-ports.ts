@@ -9,7 +9,7 @@ import type { RepairRecord } from '../../repair/repair-record.ts';
 import type { FileSystem } from '../../storage/file-system.ts';
 import type { ScrubbedStore } from '../../storage/scrub/scrubbed-store.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
-import type { Parts } from '../parts/member-parts.ts';
+import type { Parts } from './member-parts.ts';
 
 /** A member's data directory. Reviews and copies happen while its store is closed. */
 export interface DataDirectory {

@@ -14,14 +14,14 @@ import type { Logger } from '../../../../lib/base/logger.ts';
 import { makeDirectories, writeScratchFile } from '../../../../lib/process/durable-files.ts';
 import { lockedError, StoreOpenError } from '../errors.ts';
 import { Generation } from '../generations/generation.ts';
+import { writePointer } from '../generations/pointer.ts';
 import {
   findGeneration,
   namedGeneration,
   refuseIfReplaced,
-} from '../generations/generation-directory.ts';
-import { writePointer } from '../generations/pointer.ts';
+} from '../opening/generation-directory.ts';
+import { refuseNewerFormat } from '../opening/store-format.ts';
 import { RocksBackend } from '../rocks-backend.ts';
-import { refuseNewerFormat } from './store-format.ts';
 
 const TABLE_NAME = /^[0-9]+\.sst$/;
 const LOCK = 'LOCK';
