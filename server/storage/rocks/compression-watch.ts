@@ -4,18 +4,26 @@
 import type { Logger } from '../../../lib/base/logger.ts';
 import { StoreFatalError } from './errors.ts';
 import { markCompressed, ValueSample } from './generations/compression.ts';
+import type { Generation } from './generations/generation.ts';
 import { REOPEN_TRIES, SAMPLED_BYTES } from './limits.ts';
-import type { RocksBackend } from './rocks-backend.ts';
+import type { Replacer } from './replacer.ts';
+
+export interface WatchedStore {
+  readonly liveGeneration: Generation;
+  readonly hasOldLayout: boolean;
+  readonly replacer: Replacer;
+  sizeInUseBytes(): number;
+}
 
 export class CompressionWatch {
-  readonly #store: RocksBackend;
+  readonly #store: WatchedStore;
   readonly #logger: Logger;
   readonly #onFatal: (error: Error) => void;
   #sample: ValueSample = new ValueSample(SAMPLED_BYTES);
   #tries = 0;
   #isReopening = false;
 
-  constructor(store: RocksBackend, logger: Logger, onFatal: (error: Error) => void) {
+  constructor(store: WatchedStore, logger: Logger, onFatal: (error: Error) => void) {
     this.#store = store;
     this.#logger = logger;
     this.#onFatal = onFatal;
