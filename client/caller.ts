@@ -26,7 +26,12 @@ import type { ConnectionPool } from './connection-pool.ts';
 import { countAttempt, publishConnection, traced } from './diagnostics.ts';
 import type { DialFailure } from './dial-failure.ts';
 import { LeaderSearch } from './leader-search.ts';
-import { RETRY_COUNT_MAX, RETRY_JITTER_RATIO, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
+import {
+  RETRY_COUNT_MAX,
+  RETRY_JITTER_FRACTION,
+  RETRY_WAIT_MAX_MS,
+  RETRY_WAIT_MS,
+} from './limits.ts';
 import type { CallOptions, Method } from './method.ts';
 import { CALL_OPTIONS } from './option-shapes.ts';
 import { waitOutRefusal } from './refusals.ts';
@@ -299,7 +304,7 @@ export class Caller {
     const members = this.pool.endpoints.length;
     if (count % members !== 0) return;
     const round = Math.min(count / members - 1, 10);
-    const jitter = 1 + RETRY_JITTER_RATIO * (2 * Math.random() - 1);
+    const jitter = 1 + RETRY_JITTER_FRACTION * (2 * Math.random() - 1);
     const waitMs = Math.min(RETRY_WAIT_MS * 2 ** round, RETRY_WAIT_MAX_MS) * jitter;
     const boundedMs = Math.max(Math.min(waitMs, deadlineMs - Date.now()), 0);
     await wait(boundedMs, undefined, signal === undefined ? {} : { signal }).catch((error) => {

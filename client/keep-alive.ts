@@ -16,10 +16,10 @@ import { type Caller, isUnavailable, type OpenStream } from './caller.ts';
 import { type CallFailure, ClientError, toCallFailure } from './client-error.ts';
 import { LeaderSearch } from './leader-search.ts';
 import {
-  KEEP_ALIVE_PARTS,
   KEEP_ALIVE_PAUSE_MS_MIN,
   KEEP_ALIVE_RECONNECT_MS,
-  LEASE_TRUSTED_RATIO,
+  KEEP_ALIVES_PER_TTL,
+  LEASE_TRUSTED_FRACTION,
   RETRY_WAIT_MS,
   TIMER_MS_MAX,
   UNKNOWN_TTL_SECONDS,
@@ -130,7 +130,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
     // Waits for a fraction of the remaining time, so that a slow response leaves time for another
     // try.
     const leftMs = Math.max(0, this.#deadlineMs - performance.now());
-    const partMs = Math.max(leftMs / KEEP_ALIVE_PARTS, KEEP_ALIVE_PAUSE_MS_MIN);
+    const partMs = Math.max(leftMs / KEEP_ALIVES_PER_TTL, KEEP_ALIVE_PAUSE_MS_MIN);
     const delayMs = Math.min(partMs, leftMs, TIMER_MS_MAX);
     this.#timer = setTimeout(() => this.#renew(), delayMs);
   }
@@ -312,7 +312,7 @@ export class KeepAliveStream {
 
 /** Counts from the request, because the server started its countdown before it responded. */
 function deadlineOf({ ttl, askedMs }: LeasePromise): number {
-  return askedMs + ttl * 1000 * LEASE_TRUSTED_RATIO;
+  return askedMs + ttl * 1000 * LEASE_TRUSTED_FRACTION;
 }
 
 function firstAnswer(

@@ -19,7 +19,7 @@ export const RETRY_COUNT_MAX = 100;
 export const RETRY_WAIT_MS = 25;
 
 /** etcd: clientv3's default. Clients that failed together should not all retry together. */
-export const RETRY_JITTER_RATIO = 0.1;
+export const RETRY_JITTER_FRACTION = 0.1;
 
 /** Short enough to find a restarted member soon, and long enough not to flood one that is down. */
 export const RETRY_WAIT_MAX_MS = 1_000;
@@ -77,7 +77,7 @@ export const RETIRED_WATCH_STREAMS_MAX = 2;
 export const FRAGMENT_EVENTS_MAX = 1_000_000;
 
 /** A lease is renewed when a third of its remaining time has passed: renewals may be lost. */
-export const KEEP_ALIVE_PARTS = 3;
+export const KEEP_ALIVES_PER_TTL = 3;
 
 /** The shortest interval between unanswered renewals, even when the lease is about to expire. */
 export const KEEP_ALIVE_PAUSE_MS_MIN = 200;
@@ -100,7 +100,7 @@ export const UNKNOWN_TTL_SECONDS = 5;
  * The fraction of its TTL after which a lease counts as lost. Clocks drift and timers fire late,
  * and the owner must learn of the loss before the server gives its lock to another.
  */
-export const LEASE_TRUSTED_RATIO = 0.95;
+export const LEASE_TRUSTED_FRACTION = 0.95;
 
 /** Keys in one page of a list, as in kube-apiserver: about half a megabyte at typical sizes. */
 export const LIST_PAGE_KEYS = 500;

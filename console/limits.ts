@@ -37,7 +37,7 @@ export const DIFF_TIMEOUT_MS = 200;
 export const MESSAGE_DEPTH_MAX = 32;
 
 /** Leaves time to compact and defragment before writes are refused. */
-export const QUOTA_WARNING_RATIO = 0.8;
+export const QUOTA_WARNING_FRACTION = 0.8;
 
 /** A value is validated when typing pauses, since it is broken in the middle of most edits. */
 export const VALIDATE_PAUSE_MS = 400;

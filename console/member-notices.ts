@@ -2,7 +2,7 @@
 import type { Health, MemberRow } from '../server/console/api.ts';
 import { blockageOf, toleranceOf, troubleOf } from '../server/console/verdict.ts';
 import { showMoment, showQuota } from './format.ts';
-import { QUOTA_WARNING_RATIO } from './limits.ts';
+import { QUOTA_WARNING_FRACTION } from './limits.ts';
 import { t } from './texts/language.ts';
 
 export interface Notice {
@@ -137,7 +137,7 @@ export function storage({ members, alarms }: Health): Notice[] {
 
 function isNearlyFull({ status }: MemberRow): boolean {
   const { sizeBytes = 0, quotaBytes = 0 } = status ?? {};
-  return quotaBytes > 0 && sizeBytes >= quotaBytes * QUOTA_WARNING_RATIO;
+  return quotaBytes > 0 && sizeBytes >= quotaBytes * QUOTA_WARNING_FRACTION;
 }
 
 function sizesOf(members: readonly Holder[]): string {

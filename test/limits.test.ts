@@ -41,7 +41,7 @@ describe('limits', () => {
       'const ROWS_MAX = 4096;',
       'export const ASK_MS: number = 2 * 1000;',
       'const DIAL_TIMEOUT = 1_000;',
-      'const LOOK_INTERVAL = 5;',
+      'const POLL_INTERVAL = 5;',
       'const PIECE_BYTES = 32 * 1024;',
       'const options = { timeout: 1_000, name };',
       'retry({ delayMs: 250 });',

@@ -10,7 +10,7 @@ import { LargeStore } from './steps.ts';
 
 const STEPS = ['defragment', 'verify', 'restart', 'list', 'join', 'backup'];
 /** Per byte of live data: a snapshot and its restored copy, or an uncompressed store and a copy. */
-const DISK_PARTS = 3;
+const DISK_FACTOR = 3;
 const EXIT_NOTICE_MS = 1000;
 
 const USAGE = `Usage: npm run bench:large-store -- [options]
@@ -43,8 +43,8 @@ if (options.members !== '1' && steps.includes('backup')) {
   throw new Error('--members needs --steps without backup');
 }
 if (!(liveBytes > 0)) throw new Error('--gigabytes needs a positive number');
-if ((await freeBytesOf(tmpdir())) < DISK_PARTS * liveBytes) {
-  throw new Error(`${tmpdir()} needs ${(DISK_PARTS * liveBytes) / 1e9} GB of free space`);
+if ((await freeBytesOf(tmpdir())) < DISK_FACTOR * liveBytes) {
+  throw new Error(`${tmpdir()} needs ${(DISK_FACTOR * liveBytes) / 1e9} GB of free space`);
 }
 
 const cluster = await TestCluster.start({

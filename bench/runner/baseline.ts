@@ -6,7 +6,7 @@ import { BASELINE, OURS } from './systems.ts';
 import { isRatio, TARGETS, type Target } from './targets.ts';
 
 /** A rate regresses below this fraction of the baseline, and a cost above its inverse. */
-const KEPT_SHARE_MIN = 0.85;
+const KEPT_FRACTION_MIN = 0.85;
 
 export interface Comparison {
   readonly target: Target;
@@ -24,7 +24,9 @@ export function comparisonsOf(samples: Samples): Comparison[] {
       const their = theirValues[round];
       return their === undefined || their <= 0 ? [] : [value / their];
     });
-    const isWorse = ratios.every((ratio) => (kind === 'rate' ? ratio : 1 / ratio) < KEPT_SHARE_MIN);
+    const isWorse = ratios.every(
+      (ratio) => (kind === 'rate' ? ratio : 1 / ratio) < KEPT_FRACTION_MIN,
+    );
     return ratios.length === 0 ? [] : [{ target, ratios, isWorse }];
   });
 }

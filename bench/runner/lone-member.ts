@@ -10,7 +10,7 @@ import { type Cluster, withCluster } from './server-processes.ts';
 const SAMPLE_MS = 10;
 const EXPERIMENT_SECONDS_MAX = 180;
 /** The fraction of initially free memory that a member may use. */
-const MEMORY_SHARE = 0.8;
+const MEMORY_FRACTION = 0.8;
 
 export class LoneMember {
   readonly cluster: Cluster;
@@ -60,7 +60,7 @@ export class LoneMember {
   }
 
   async #guard(signal: AbortSignal): Promise<void> {
-    const limitBytes = MEMORY_SHARE * freemem();
+    const limitBytes = MEMORY_FRACTION * freemem();
     const endAt = performance.now() + 1000 * EXPERIMENT_SECONDS_MAX;
     while (!signal.aborted) {
       this.#peakBytes = Math.max(this.#peakBytes, this.rssBytes);

@@ -1,7 +1,7 @@
 // Renews one lease on its own stream, with etcd3's schedule and events. LeaseKeeper does not fit:
 // it shares a stream, emits no stream events, and gives up on a lease sooner.
 
-import { KEEP_ALIVE_PARTS, TIMER_MS_MAX } from '../limits.ts';
+import { KEEP_ALIVES_PER_TTL, TIMER_MS_MAX } from '../limits.ts';
 import type { IDuplexStream } from './calls.ts';
 import { castGrpcError } from './cast-error.ts';
 import type { Emitter } from './emitter.ts';
@@ -73,7 +73,7 @@ export class Renewal {
 
   #send(): void {
     if (this.#stream === undefined) return;
-    this.#schedule('next', this.#lease.ttlMs / KEEP_ALIVE_PARTS, () => this.#send());
+    this.#schedule('next', this.#lease.ttlMs / KEEP_ALIVES_PER_TTL, () => this.#send());
     this.#stream.write({ ID: this.#lease.id });
     this.#lease.events.emit('keepaliveFired');
   }

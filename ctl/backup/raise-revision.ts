@@ -22,7 +22,7 @@ import { withDatabase } from '../utl/database-file.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
 import { restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom } from './disk-room.ts';
-import { SAVE_ROOM_RATIO } from './limits.ts';
+import { SAVE_ROOM_FACTOR } from './limits.ts';
 import { readSaved } from './saved-database.ts';
 import { readSurvivor, type Survivor } from './survivor-data.ts';
 
@@ -46,7 +46,7 @@ export async function raiseRevision(order: RaiseOrder): Promise<number> {
   const scratch = await mkdtemp(join(order.scratch, 'survivor-'));
   try {
     const survivor = await readSurvivor(dataDir, scratch);
-    await checkRoom(directory, statSync(survivor.file).size * SAVE_ROOM_RATIO);
+    await checkRoom(directory, statSync(survivor.file).size * SAVE_ROOM_FACTOR);
     const target = { dataDir: raised, walDir: '', revisionBump };
     const options = { ...target, snapshotPath: survivor.file, skipHashCheck: true };
     await restoreSnapshot(options, await planAlone(survivor, order.plan));

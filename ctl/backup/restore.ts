@@ -31,7 +31,7 @@ import type { RestorePlan } from '../utl/restore-plan.ts';
 import type { Admin } from '../utl/restored-admin.ts';
 import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom, withinRoom } from './disk-room.ts';
-import { RESTORE_ROOM_RATIO } from './limits.ts';
+import { RESTORE_ROOM_FACTOR } from './limits.ts';
 import { readSaved } from './saved-database.ts';
 import { claimVolume, ownerOf, releaseVolume } from './volume-owner.ts';
 
@@ -117,7 +117,7 @@ async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
   checkQuota(name, envelope?.plainSizeOf(sizeBytes) ?? sizeBytes, quotaBytes);
   const snapshotPath = join(directory, 'snapshot.part');
   await rm(snapshotPath, { force: true });
-  await checkRoom(directory, sizeBytes * RESTORE_ROOM_RATIO);
+  await checkRoom(directory, sizeBytes * RESTORE_ROOM_FACTOR);
   logLine('info', 'fetching backup', { name, 'size-bytes': sizeBytes });
   try {
     await fetchFile(await bucket.read(name), {
@@ -196,7 +196,7 @@ async function fetchFile(
   try {
     const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
     const unpacked = withinQuota({ name, quotaBytes }, gunzipped(name, plain));
-    await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_RATIO, unpacked));
+    await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_FACTOR, unpacked));
   } finally {
     progress.end();
   }

@@ -18,7 +18,7 @@ import { saveFile } from '../commands/snapshot-file.ts';
 import { atEndpoint } from '../endpoints.ts';
 import type { ClientSettings } from '../global-flags.ts';
 import { checkRoom } from './disk-room.ts';
-import { SAVE_ROOM_RATIO } from './limits.ts';
+import { SAVE_ROOM_FACTOR } from './limits.ts';
 import { readSaved, type SavedDatabase } from './saved-database.ts';
 import { findMember } from './source-member.ts';
 
@@ -55,7 +55,7 @@ export interface SaveReport {
 export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
   const { settings, endpoints, keys, name } = order;
   const { endpoint, sizeBytes: expectedBytes } = await findMember(settings, endpoints);
-  await checkRoom(order.scratch, expectedBytes * SAVE_ROOM_RATIO);
+  await checkRoom(order.scratch, expectedBytes * SAVE_ROOM_FACTOR);
   const folder = await mkdtemp(join(order.scratch, 'snapshot-'));
   const path = join(folder, 'snapshot.db');
   try {

@@ -50,7 +50,7 @@ const COUNTS: Readonly<Record<Size, number>> = {
   xl: 3_000_000,
 };
 
-const RATE_SHARE = 0.9;
+const RATE_FRACTION = 0.9;
 const BYTES_PER_MB = 1024 * 1024;
 
 export const checkCommand: Command = {
@@ -128,7 +128,7 @@ export function verdict(
   const slowest = slowestSeconds.toFixed(6);
   const deviation = deviationSeconds.toFixed(6);
   const throughput = `${Math.trunc(perSecond) + 1} writes/s`;
-  const isFast = perSecond / rate > RATE_SHARE;
+  const isFast = perSecond / rate > RATE_FRACTION;
   const isSteady = slowestSeconds <= SLOWEST_SECONDS_MAX;
   const isEven = deviationSeconds <= DEVIATION_SECONDS_MAX;
   const passed = errors.size === 0 && isFast && isSteady && isEven;

@@ -6,7 +6,7 @@ import { crc32c } from '../../lib/base/crc32c.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { processBudget } from '../../lib/process/memory-tuning.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
-import { HASHED_KEY_BYTES, HASHED_KEYS_SHARE, HASHED_PARTS_MAX } from './limits.ts';
+import { HASHED_KEY_BYTES, HASHED_KEYS_FRACTION, HASHED_PARTS_MAX } from './limits.ts';
 import {
   isTombstone,
   KEY_BUCKET,
@@ -29,7 +29,7 @@ export interface HashKv {
 export function hashKv(
   reader: BboltReader,
   revision: number,
-  keyBytesMax: number = HASHED_KEYS_SHARE * (processBudget()?.limitBytes ?? Infinity),
+  keyBytesMax: number = HASHED_KEYS_FRACTION * (processBudget()?.limitBytes ?? Infinity),
 ): HashKv {
   const compactRevision = compactRevisionOf(reader);
   const { lastRevision, oldCount } = survey(reader, revision, compactRevision);

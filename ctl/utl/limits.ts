@@ -4,10 +4,10 @@
 export const ROWS_PER_BATCH = 1_000;
 
 /** How often defrag and migrate check whether the member has stopped. */
-export const LOCK_LOOK_MS = 100;
+export const LOCK_POLL_MS = 100;
 
 /** The part of the memory limit for the keys of a file that is hashed. V8's heap gets half. */
-export const HASHED_KEYS_SHARE: number = 1 / 4;
+export const HASHED_KEYS_FRACTION: number = 1 / 4;
 
 /** The heap that such a key takes beside its bytes, with the spare room of a growing Map. */
 export const HASHED_KEY_BYTES = 100;

@@ -15,7 +15,7 @@ import { returnToOwner } from '../../server/storage/file-owners.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { recordFormat } from '../../server/storage/rocks/opening/store-format.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
-import { LOCK_LOOK_MS } from './limits.ts';
+import { LOCK_POLL_MS } from './limits.ts';
 import { MetaKey } from './revision-record.ts';
 
 const FIRST_TARGET = '3.5.0';
@@ -140,7 +140,7 @@ async function openUnlocked(directory: string, timeoutMs: number): Promise<Rocks
     } catch (error) {
       const isLocked = error instanceof StoreOpenError && error.failure === 'locked';
       if (!isLocked || performance.now() > endMs) throw error;
-      await pause(LOCK_LOOK_MS);
+      await pause(LOCK_POLL_MS);
     }
   }
 }

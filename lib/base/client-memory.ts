@@ -2,8 +2,8 @@
 // separate so that a call never waits for memory that only its own progress could free.
 
 import {
+  MEDIUM_FRACTION,
   MEDIUM_RESPONSE_BYTES,
-  MEDIUM_SHARE,
   POOL_TICK_MS,
   RESPONSE_PACE,
   SMALL_RESPONSE_BYTES,
@@ -57,7 +57,7 @@ export class ClientMemory {
     const { responses } = this;
     if (2 * responses.heldBytes < responses.limitBytes) return Number.POSITIVE_INFINITY;
     const isFull =
-      responses.isOverdrawn || responses.bytesOf(client) >= MEDIUM_SHARE * responses.limitBytes;
+      responses.isOverdrawn || responses.bytesOf(client) >= MEDIUM_FRACTION * responses.limitBytes;
     return isFull ? SMALL_RESPONSE_BYTES : MEDIUM_RESPONSE_BYTES;
   }
 }

@@ -4,22 +4,22 @@
  * A connection that holds little memory may fill a pool to this multiple of its limit, one step at
  * a time. This reserve lets fast clients overtake stalled ones.
  */
-export const RESERVE_RATIO = 1.625;
+export const RESERVE_FACTOR = 1.625;
 
 /**
  * The multiple for a response's last step. It is higher so that long responses cannot crowd out
  * short ones.
  */
-export const LAST_STEP_RATIO = 1.875;
+export const LAST_STEP_FACTOR = 1.875;
 
 /** The fraction of a pool for one connection's medium responses. Large ones get half. */
-export const MEDIUM_SHARE = 0.625;
+export const MEDIUM_FRACTION = 0.625;
 
 /**
  * The multiple of its limit at which a pool admits no waiting request. Only bytes that cannot wait
  * fill it this far.
  */
-export const OVERDRAWN_RATIO = 2;
+export const OVERDRAWN_FACTOR = 2;
 
 /** The interval at which pools measure the progress of clients. */
 export const POOL_TICK_MS = 100;

@@ -9,10 +9,10 @@ import { assert } from './assert.ts';
 import { Crowd } from './crowd.ts';
 import { type Owner, ROOT_OWNER } from './fair-share.ts';
 import {
-  LAST_STEP_RATIO,
+  LAST_STEP_FACTOR,
   MEDIUM_RESPONSE_BYTES,
-  OVERDRAWN_RATIO,
-  RESERVE_RATIO,
+  OVERDRAWN_FACTOR,
+  RESERVE_FACTOR,
   SLOW_HOLD_TICKS,
   STEP_BYTES,
 } from './limits.ts';
@@ -133,7 +133,7 @@ export class MemoryPool {
 
   /** True when the pool holds twice its limit. No waiting request is admitted then. */
   get isOverdrawn(): boolean {
-    return this.#heldBytes >= OVERDRAWN_RATIO * this.limitBytes;
+    return this.#heldBytes >= OVERDRAWN_FACTOR * this.limitBytes;
   }
 
   bytesOf(client: Client): number {
@@ -214,7 +214,7 @@ export class MemoryPool {
   }
 
   get #isOverfull(): boolean {
-    return this.#heldBytes > RESERVE_RATIO * this.limitBytes;
+    return this.#heldBytes > RESERVE_FACTOR * this.limitBytes;
   }
 
   /** A response that fits in one step may overtake longer responses of the same connection. */
@@ -251,7 +251,7 @@ export class MemoryPool {
     const isLastStep = sizeBytes < STEP_BYTES;
     // More memory would not speed up a crowd, and faster clients would have to queue behind it.
     if (!isLastStep && this.#crowd?.includes(client)) return false;
-    const ratio = isLastStep ? LAST_STEP_RATIO : RESERVE_RATIO;
+    const ratio = isLastStep ? LAST_STEP_FACTOR : RESERVE_FACTOR;
     return hasKeptUp && this.hasRoom(client, ratio * this.limitBytes);
   }
 

@@ -5,10 +5,10 @@ import { cLibrary } from './c-library.ts';
 import { residentBytes } from './garbage.ts';
 import {
   GROWTH_BYTES_PER_MS,
-  TIGHT_MEMORY_RATIO,
-  TRIM_LOOK_MS_MAX,
-  TRIM_LOOK_MS_MIN,
-  TRIM_STEP_RATIO,
+  TIGHT_MEMORY_FRACTION,
+  TRIM_POLL_MS_MAX,
+  TRIM_POLL_MS_MIN,
+  TRIM_STEP_FRACTION,
 } from './limits.ts';
 import { setTimeout } from './real-timers.ts';
 
@@ -26,8 +26,8 @@ export class TrimPace {
   isDue(sizeBytes: number): boolean {
     const leastBytes = Math.min(this.#leastBytes, sizeBytes);
     const isDue =
-      sizeBytes >= TIGHT_MEMORY_RATIO * this.#limitBytes &&
-      sizeBytes >= leastBytes + TRIM_STEP_RATIO * this.#limitBytes &&
+      sizeBytes >= TIGHT_MEMORY_FRACTION * this.#limitBytes &&
+      sizeBytes >= leastBytes + TRIM_STEP_FRACTION * this.#limitBytes &&
       sizeBytes < Infinity;
     this.#leastBytes = isDue ? sizeBytes : leastBytes;
     return isDue;
@@ -35,8 +35,8 @@ export class TrimPace {
 
   /** The time in which the process cannot grow far beyond the size for a trim. */
   restMs(sizeBytes: number): number {
-    const roomBytes = TIGHT_MEMORY_RATIO * this.#limitBytes - sizeBytes;
-    return Math.min(Math.max(TRIM_LOOK_MS_MIN, roomBytes / GROWTH_BYTES_PER_MS), TRIM_LOOK_MS_MAX);
+    const roomBytes = TIGHT_MEMORY_FRACTION * this.#limitBytes - sizeBytes;
+    return Math.min(Math.max(TRIM_POLL_MS_MIN, roomBytes / GROWTH_BYTES_PER_MS), TRIM_POLL_MS_MAX);
   }
 }
 

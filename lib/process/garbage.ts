@@ -11,12 +11,12 @@ type Collect = (options?: { readonly type: 'minor' }) => void;
 const SETTING = 'etcd-ts garbage bytes';
 
 /** A worker keeps few buffers and has a small heap, so frequent collections cost it little. */
-const WORKER_SHARE = 1 / 4;
+const WORKER_FRACTION = 1 / 4;
 
 /** Each byte that is noted is copied a few times. */
 const CHECKS_PER_ALLOWANCE = 8;
 
-let allowanceBytes = WORKER_SHARE * Number(getEnvironmentData(SETTING) ?? Infinity);
+let allowanceBytes = WORKER_FRACTION * Number(getEnvironmentData(SETTING) ?? Infinity);
 let notedBytes = 0;
 /** The minimum size of buffers plus heap since the last full collection. */
 let liveBytes = 0;

@@ -18,18 +18,18 @@ export const TLS_CONTEXTS_MAX = 8;
 export const TIMER_EARLY_MS_MAX = 2;
 
 /** Interval between checks for unused buffers. The network delivers up to 10 MB in this time. */
-export const GARBAGE_LOOK_MS = 20;
+export const GARBAGE_POLL_MS = 20;
 
 /** Below this part of the memory limit, unused memory is not worth a full collection or a trim. */
-export const TIGHT_MEMORY_RATIO = 0.75;
+export const TIGHT_MEMORY_FRACTION = 0.75;
 
 /** How fast RocksDB's threads can allocate, and the bounds of the pause between two checks. */
 export const GROWTH_BYTES_PER_MS = 1_000_000;
-export const TRIM_LOOK_MS_MIN = 50;
-export const TRIM_LOOK_MS_MAX = 10_000;
+export const TRIM_POLL_MS_MIN = 50;
+export const TRIM_POLL_MS_MAX = 10_000;
 
 /** The part of the limit by which a process grows between two trims. */
-export const TRIM_STEP_RATIO: number = 1 / 32;
+export const TRIM_STEP_FRACTION: number = 1 / 32;
 
 /** Freed buffers of this size or more are returned to the system. Socket buffers are smaller. */
 export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;

@@ -10,7 +10,7 @@ import {
 import { cLibrary } from './c-library.ts';
 import { returnFreedMemory } from './freed-memory.ts';
 import { collectIfDue, limitGarbage } from './garbage.ts';
-import { GARBAGE_LOOK_MS, RETURNED_BUFFER_BYTES_MIN, TIGHT_MEMORY_RATIO } from './limits.ts';
+import { GARBAGE_POLL_MS, RETURNED_BUFFER_BYTES_MIN, TIGHT_MEMORY_FRACTION } from './limits.ts';
 import { whileAwake } from './scheduler.ts';
 
 /** From glibc's malloc.h. */
@@ -28,8 +28,8 @@ export function keepToBudget(budget: MemoryBudget): void {
   const { limitBytes, garbageBytes, flushBytes } = budget;
   kept = budget;
   if (garbageBytes < Infinity) {
-    limitGarbage(garbageBytes, TIGHT_MEMORY_RATIO * limitBytes);
-    whileAwake(GARBAGE_LOOK_MS, collectIfDue);
+    limitGarbage(garbageBytes, TIGHT_MEMORY_FRACTION * limitBytes);
+    whileAwake(GARBAGE_POLL_MS, collectIfDue);
   }
   if (flushBytes === FLUSH_BYTES_MAX) returnFreedMemory(limitBytes);
   if (limitBytes >= 2 * MEMORY_LIMIT_BYTES_MIN) return;

@@ -27,7 +27,7 @@ export const MEMBER_LIST_DEADLINE_MS = 4_000;
 export const MEMBERSHIP_CHANGE_DEADLINE_MS = 7_000;
 
 /** Spreads simultaneously scheduled rounds by up to this fraction of their delay. */
-export const JITTER_RATIO = 0.1;
+export const JITTER_FRACTION = 0.1;
 
 /** A round is attempted at least this often despite failures, so the status is at most 30 s old. */
 export const STATUS_AGE_MS_MAX = 20_000;
@@ -42,10 +42,10 @@ export const RESTORED_HASH_DEADLINE_MS = 30_000;
  * How often a reconciled user is checked for manual changes. Each check costs a few log entries and
  * a password verification.
  */
-export const USER_LOOK_MS = 300_000;
+export const USER_POLL_MS = 300_000;
 
 /** The same for a user with limits or quotas, whose usage people watch in its status. */
-export const LIMITED_USER_LOOK_MS = 60_000;
+export const LIMITED_USER_POLL_MS = 60_000;
 /** The delay before the round that verifies a change. */
 export const USER_RETRY_MS = 1_000;
 /**

@@ -7,7 +7,7 @@ import type { ClusterKey } from '../model/observed.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   CONCURRENT_RECONCILES,
-  JITTER_RATIO,
+  JITTER_FRACTION,
   SLOW_MEMBERS_MS,
   STATUS_AGE_MS_MAX,
   STOP_GRACE_MS,
@@ -137,6 +137,6 @@ export class RoundLoop {
   }
 
   #spread(delayMs: number): number {
-    return Math.round(delayMs * (1 - JITTER_RATIO * this.#options.random()));
+    return Math.round(delayMs * (1 - JITTER_FRACTION * this.#options.random()));
   }
 }

@@ -15,10 +15,10 @@ import { hasTenancy } from '../reconcile/users/tenancy.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   KUBE_ACTION_DEADLINE_MS,
-  LIMITED_USER_LOOK_MS,
+  LIMITED_USER_POLL_MS,
   MEMBERSHIP_CHANGE_DEADLINE_MS,
   STATUS_WRITE_DEADLINE_MS,
-  USER_LOOK_MS,
+  USER_POLL_MS,
   USER_RETRY_MS,
   USER_WAIT_MS,
 } from './limits.ts';
@@ -79,7 +79,7 @@ export async function runUserRound(
   const endpoints = objects === undefined ? [] : endpointsOf(objects);
   let acts = 0;
   const authenticated = findCondition(seen.cluster?.status?.conditions, 'Authenticated');
-  let waitMs = authenticated?.status === 'Unknown' ? USER_WAIT_MS : USER_LOOK_MS;
+  let waitMs = authenticated?.status === 'Unknown' ? USER_WAIT_MS : USER_POLL_MS;
   let failure: { readonly action: string; readonly cause: unknown } | undefined;
   for (const user of all) {
     if (signals.stopping.aborted) return { kind: 'stopped', acts };
@@ -177,7 +177,7 @@ async function tellFailure(ports: UserRoundPorts, work: Work, cause: unknown): P
 }
 
 function lookMsOf(user: EtcdUser): number {
-  return hasTenancy(user) ? LIMITED_USER_LOOK_MS : USER_LOOK_MS;
+  return hasTenancy(user) ? LIMITED_USER_POLL_MS : USER_POLL_MS;
 }
 
 function isReady({ metadata, status }: EtcdUser): boolean {

@@ -42,7 +42,7 @@ export const VERIFY_MS_MAX: number = 60 * 60 * 1000;
  * Disk space for a verification, as a multiple of the database: the download and the restored
  * store.
  */
-export const VERIFY_ROOM_RATIO = 2;
+export const VERIFY_ROOM_FACTOR = 2;
 
 /**
  * The memory of a verification beside its key index, which is as large as the member's: Node, the
@@ -114,10 +114,10 @@ export const REPLAY_STEP_RECORDS = 10_000;
  * allocate between checks.
  */
 export const VERIFY_SPARE_BYTES: number = 64 * 1024 * 1024;
-export const VERIFY_MEMORY_LOOK_MS = 20;
+export const VERIFY_MEMORY_POLL_MS = 20;
 
 /** A small member's buffers cannot grow that fast, so it keeps at most this part of its limit. */
-export const VERIFY_SPARE_SHARE: number = 1 / 8;
+export const VERIFY_SPARE_FRACTION: number = 1 / 8;
 
 /** Files whose headers are tried for the names of their recipients; the first may have expired. */
 export const KEY_SET_FILES_MAX = 4;
@@ -126,4 +126,4 @@ export const KEY_SET_FILES_MAX = 4;
 export const REPLAY_CACHE_BYTES: number = 4 * 1024 * 1024;
 
 /** A compressed base looks at the free disk space after writing this much. */
-export const PACKED_LOOK_BYTES: number = 8 * 1024 * 1024;
+export const PACKED_POLL_BYTES: number = 8 * 1024 * 1024;

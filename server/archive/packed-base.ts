@@ -8,7 +8,7 @@ import { noteBuffers } from '../../lib/process/garbage.ts';
 import { gzipped } from '../../lib/process/gzip.ts';
 import type { SnapshotBytes } from '../storage/snapshot-export.ts';
 import type { BaseSource } from './base-writer.ts';
-import { PACKED_LOOK_BYTES } from './limits.ts';
+import { PACKED_POLL_BYTES } from './limits.ts';
 
 export type PackedBase = Pick<BaseSource, 'path' | 'sizeBytes' | 'isPacked' | 'close'>;
 
@@ -20,10 +20,10 @@ export async function packBase(
 ): Promise<PackedBase> {
   const close = (): Promise<void> => rm(path, { force: true });
   const checked = async function* (pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    let uncheckedBytes = PACKED_LOOK_BYTES;
+    let uncheckedBytes = PACKED_POLL_BYTES;
     for await (const piece of pieces) {
       uncheckedBytes += piece.length;
-      if (uncheckedBytes >= PACKED_LOOK_BYTES) {
+      if (uncheckedBytes >= PACKED_POLL_BYTES) {
         uncheckedBytes = 0;
         if ((await freeBytes()) < 0) throw new Error('the disk is nearly full');
       }

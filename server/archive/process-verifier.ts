@@ -11,15 +11,15 @@ import { makeDirectories } from '../../lib/process/durable-files.ts';
 import { collectNow } from '../../lib/process/garbage.ts';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
-import { EXPORT_LOOK_MS } from '../storage/limits.ts';
+import { EXPORT_POLL_MS } from '../storage/limits.ts';
 import type { BaseVerifier } from './base-keeper.ts';
 import {
   VERIFY_MEMORY_BYTES_MIN,
-  VERIFY_MEMORY_LOOK_MS,
+  VERIFY_MEMORY_POLL_MS,
   VERIFY_MS_MAX,
-  VERIFY_ROOM_RATIO,
+  VERIFY_ROOM_FACTOR,
   VERIFY_SPARE_BYTES,
-  VERIFY_SPARE_SHARE,
+  VERIFY_SPARE_FRACTION,
 } from './limits.ts';
 import type { Verdict, VerifyOrder } from './verify-base.ts';
 
@@ -77,7 +77,7 @@ export class ProcessVerifier implements BaseVerifier {
       memoryLimitBytes,
     } = this.#deps;
     await this.#checkMemory();
-    await this.#checkDisk(VERIFY_ROOM_RATIO * databaseBytes());
+    await this.#checkDisk(VERIFY_ROOM_FACTOR * databaseBytes());
     await makeDirectories(directory, 0o700);
     // The process of a member that was killed may still be writing to its own.
     const own = await mkdtemp(join(directory, 'base-'));
@@ -106,10 +106,10 @@ export class ProcessVerifier implements BaseVerifier {
         lowerPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
       child.send(order);
     });
-    const look = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_LOOK_MS);
+    const look = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_POLL_MS);
     const watch = setInterval(
       () => void this.#watchMemory(child).catch(fail),
-      VERIFY_MEMORY_LOOK_MS,
+      VERIFY_MEMORY_POLL_MS,
     );
     return new Promise((resolve) => {
       child.once('close', (code, signal) => {
@@ -144,7 +144,7 @@ export class ProcessVerifier implements BaseVerifier {
   /** What the member uses, and what must stay free. */
   async #reservedBytes(): Promise<number> {
     const ownBytes = (await anonymousBytes(process.pid)) ?? process.memoryUsage.rss();
-    const shareBytes = Math.floor(VERIFY_SPARE_SHARE * this.#deps.memoryLimitBytes);
+    const shareBytes = Math.floor(VERIFY_SPARE_FRACTION * this.#deps.memoryLimitBytes);
     return ownBytes + Math.min(VERIFY_SPARE_BYTES, shareBytes);
   }
 

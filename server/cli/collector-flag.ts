@@ -16,7 +16,7 @@ import { keepToBudget } from '../../lib/process/memory-tuning.ts';
 import { setInterval } from '../../lib/process/real-timers.ts';
 import {
   HEAP_LIMIT_BYTES_MIN,
-  HEAP_LOOK_MS,
+  HEAP_POLL_MS,
   SMALL_HEAP_BYTES_MAX,
   SMALL_HEAP_GROWTH_PERCENT,
 } from './limits.ts';
@@ -35,5 +35,5 @@ export function setCollectorFlag(budget: MemoryBudget): void {
     const wanted = mayGrow ? SMALL_HEAP_GROWTH_PERCENT : 0;
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
-  }, HEAP_LOOK_MS).unref();
+  }, HEAP_POLL_MS).unref();
 }

@@ -10,7 +10,7 @@ export const SMALL_HEAP_GROWTH_PERCENT = 400;
 export const HEAP_LIMIT_BYTES_MIN: number = 512 << 20;
 
 /** Interval between heap checks. A burst of watchers adds about 70 MB a second. */
-export const HEAP_LOOK_MS = 500;
+export const HEAP_POLL_MS = 500;
 
 /**
  * Added to the nice value of helper threads. Beside a busy event loop they still get a quarter of a

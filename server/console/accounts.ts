@@ -9,7 +9,7 @@ import type { Api, QuotaRow } from './api.ts';
 import { text } from './fields.ts';
 import { fullness } from './fullness.ts';
 import { binaryOf } from './intervals.ts';
-import { FULL_QUOTA_RATIO, FULL_QUOTAS_MAX } from './limits.ts';
+import { FULL_QUOTA_FRACTION, FULL_QUOTAS_MAX } from './limits.ts';
 import { rolePermissions, userPermissions, type Viewer } from './viewer.ts';
 
 type AccountRoutes = {
@@ -67,7 +67,7 @@ export function createAccountRoutes({
 export function fullQuotas(reports: TenantReports, user: string): QuotaRow[] {
   return reports
     .quotas(user)
-    .filter((quota) => fullness(quota) >= FULL_QUOTA_RATIO)
+    .filter((quota) => fullness(quota) >= FULL_QUOTA_FRACTION)
     .sort((a, b) => fullness(b) - fullness(a))
     .slice(0, FULL_QUOTAS_MAX)
     .map(quotaRow);

@@ -54,10 +54,10 @@ export const SEARCH_HITS_MAX = 200;
 export const SEARCH_KEYS_MAX = 250_000;
 export const SEARCH_BYTES_MAX: number = 128 * 1024 * 1024;
 /** The fraction of those keys and bytes after which a short search request ends. */
-export const SHORT_SEARCH_SHARE = 0.125;
+export const SHORT_SEARCH_FRACTION = 0.125;
 
 /** A quota of bytes refuses writes before it is exactly full, so the banner comes earlier. */
-export const FULL_QUOTA_RATIO = 0.9;
+export const FULL_QUOTA_FRACTION = 0.9;
 /** More would not fit in a banner. */
 export const FULL_QUOTAS_MAX = 5;
 

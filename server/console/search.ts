@@ -9,7 +9,7 @@ import {
   SEARCH_BYTES_MAX,
   SEARCH_HITS_MAX,
   SEARCH_KEYS_MAX,
-  SHORT_SEARCH_SHARE,
+  SHORT_SEARCH_FRACTION,
 } from './limits.ts';
 import type { Scanner } from './scanner.ts';
 import type { Viewer } from './viewer.ts';
@@ -23,7 +23,7 @@ export async function search(
   const wanted = lowerCase(bytesOf(query.text));
   const hits: SearchHit[] = [];
   let [visited, keyCount, bytes] = [0, 0, 0];
-  const share = query.isShort ? SHORT_SEARCH_SHARE : 1;
+  const share = query.isShort ? SHORT_SEARCH_FRACTION : 1;
   let next: Binary | undefined;
   const visit = (key: Binary, row: number): Binary | undefined => {
     if (

@@ -27,7 +27,7 @@ import {
 import {
   HTTP1_HEADERS_TIMEOUT_MS,
   HTTP1_KEEP_ALIVE_TIMEOUT_MS,
-  HTTP1_LOOK_INTERVAL_MS,
+  HTTP1_POLL_INTERVAL_MS,
   HTTP1_REQUEST_TIMEOUT_MS,
 } from './limits.ts';
 import { printAddress } from './listen-url.ts';
@@ -41,7 +41,7 @@ export function createHttp1Server(context: ConnectionContext, handler: HttpHandl
       headersTimeout: HTTP1_HEADERS_TIMEOUT_MS,
       requestTimeout: HTTP1_REQUEST_TIMEOUT_MS,
       keepAliveTimeout: HTTP1_KEEP_ALIVE_TIMEOUT_MS,
-      connectionsCheckingInterval: HTTP1_LOOK_INTERVAL_MS,
+      connectionsCheckingInterval: HTTP1_POLL_INTERVAL_MS,
     },
     (request, response) => new Http1Exchange(context, handler, request, response).start(),
   );

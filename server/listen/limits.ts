@@ -30,7 +30,7 @@ export const PLAIN_HEAD_BYTES_MAX = 4096;
 /**
  * HTTP/1.1: the interval between checks for slow requests, and so the precision of the timeouts.
  */
-export const HTTP1_LOOK_INTERVAL_MS = 5_000;
+export const HTTP1_POLL_INTERVAL_MS = 5_000;
 
 /** Largest HTTP body: the default gRPC message as base64 inside JSON, and some room. */
 export const HTTP_BODY_BYTES_MAX: number = 4 * 1024 * 1024;

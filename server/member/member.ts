@@ -39,7 +39,7 @@ import { createCallAccess } from './parts/call-access.ts';
 import { ClusterChanges } from './parts/cluster-changes.ts';
 import { DiskHealth } from './parts/disk-health.ts';
 import { IndexKeeper } from './parts/index-keeper.ts';
-import { WATCH_HEAP_RATIO } from './parts/limits.ts';
+import { WATCH_HEAP_FRACTION } from './parts/limits.ts';
 import type { MemberEdges, NetworkHooks } from './parts/member-edges.ts';
 import { timeOf } from './parts/member-host.ts';
 import type { MemberParts, Parts } from './parts/member-parts.ts';
@@ -161,7 +161,7 @@ function createStore({ config, host, storage }: Opened): MvccStore {
     loadedBytesMax: findMemoryBudget(config).loadedBytes,
     streamedBytesMin: findMemoryBudget(config).builtResponseBytes,
     watchSeed: host.random(2 ** 32),
-    watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
+    watchBytesMax: WATCH_HEAP_FRACTION * getHeapStatistics().heap_size_limit,
   });
 }
 

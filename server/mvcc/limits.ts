@@ -87,7 +87,7 @@ export const WATCH_SLICE_RECORDS = 1000;
 export const WATCH_SLICE_RECORDS_MIN = 16;
 
 /** The part of `loadedBytesMax` that those may take: one scan at the smallest memory limit. */
-export const WATCH_SLICE_SHARE: number = 1 / 6;
+export const WATCH_SLICE_FRACTION: number = 1 / 6;
 
 /** The assumed size of an unread value: the default request size limit. */
 export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
@@ -96,7 +96,7 @@ export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
  * The events of a revision are streamed from this many times `streamedBytesMin` on. Until then they
  * are encoded once for all their watchers.
  */
-export const SHARED_EVENTS_RATIO = 4;
+export const SHARED_EVENTS_FACTOR = 4;
 
 /** The heap that an event takes beside its bytes. */
 export const EVENT_HEAP_BYTES = 200;

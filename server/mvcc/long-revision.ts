@@ -4,7 +4,7 @@
 
 import { at } from '../../lib/base/assert.ts';
 import type { EventBatch, WatchSource } from './event-batch.ts';
-import { EVENT_HEAP_BYTES, SHARED_EVENTS_RATIO } from './limits.ts';
+import { EVENT_HEAP_BYTES, SHARED_EVENTS_FACTOR } from './limits.ts';
 import type { RevisionPin } from './revision-pins.ts';
 import { StreamedEvents, sizeOfEvent } from './streamed-events.ts';
 import type { WatchEvent } from './watch-types.ts';
@@ -43,7 +43,7 @@ export class LongRevision {
     this.members = members;
     this.main = main;
     this.pin = source.pin(Math.max(main - 1, source.compactRevision));
-    this.#heldBytesMax = SHARED_EVENTS_RATIO * source.streamedBytesMin;
+    this.#heldBytesMax = SHARED_EVENTS_FACTOR * source.streamedBytesMin;
     const origin = { source, main, pinnedRevision: this.pin.revision, fragmentBytes };
     for (const [place, watchers] of members) {
       const lists = new Map<number, EventList>();

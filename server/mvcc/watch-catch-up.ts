@@ -13,9 +13,9 @@ import {
   STREAMED_EVENT_BYTES,
   WATCH_SLICE_CANDIDATES,
   WATCH_SLICE_DELIVERIES,
+  WATCH_SLICE_FRACTION,
   WATCH_SLICE_RECORDS,
   WATCH_SLICE_RECORDS_MIN,
-  WATCH_SLICE_SHARE,
   WATCH_SLICE_WATCHERS,
 } from './limits.ts';
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
@@ -232,7 +232,7 @@ export class WatchCatchUp {
     const { backend, revision, loadedBytesMax } = this.#source;
     const records = backend.scanRevisions(from, 0, revision, limit);
     let hasMore = isFullScan(records, limit);
-    const scansMax = Math.floor((loadedBytesMax * WATCH_SLICE_SHARE) / STORE_READ_BYTES);
+    const scansMax = Math.floor((loadedBytesMax * WATCH_SLICE_FRACTION) / STORE_READ_BYTES);
     for (let i = 1; hasMore && i < scansMax && records.length < WATCH_SLICE_RECORDS_MIN; i++) {
       const { main, sub } = records[records.length - 1] as RevisionRecord;
       const wanted = WATCH_SLICE_RECORDS_MIN - records.length;

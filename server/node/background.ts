@@ -16,8 +16,8 @@ import {
   COMPACTION_STEP_RECORDS,
   HASH_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
-  SWEEP_REST_MS_MIN,
-  SWEEP_REST_PARTS,
+  SWEEP_PAUSE_FACTOR,
+  SWEEP_PAUSE_MS_MIN,
   SWEEP_RETRY_MS,
   WRITERS_ACTIVE_MS,
 } from './limits.ts';
@@ -197,7 +197,7 @@ export class Background {
     else if (!hasWriters || job.sweepRun?.isOpen !== true) this.#resume(job, slice);
     else
       this.#scheduler.after(
-        Math.max(SWEEP_REST_MS_MIN, SWEEP_REST_PARTS * (nowMs - startMs)),
+        Math.max(SWEEP_PAUSE_MS_MIN, SWEEP_PAUSE_FACTOR * (nowMs - startMs)),
         slice,
       );
   }

@@ -6,8 +6,8 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import {
-  PRIORITY_LOOKS_PER_RANK,
-  PRIORITY_STEADY_LOOKS,
+  PRIORITY_POLLS_PER_RANK,
+  PRIORITY_STEADY_POLLS,
   PRIORITY_YIELD_MS,
   TRANSFER_BACKOFF_MS,
 } from './limits.ts';
@@ -90,7 +90,7 @@ export class Leadership {
     if (nowMs < this.#yieldUntilMs) return;
     for (const [id, looks] of this.#steadyLooks) {
       // Better candidates go first, so that leadership moves once.
-      if (looks < PRIORITY_STEADY_LOOKS + PRIORITY_LOOKS_PER_RANK * raft.rankOf(id)) continue;
+      if (looks < PRIORITY_STEADY_POLLS + PRIORITY_POLLS_PER_RANK * raft.rankOf(id)) continue;
       const steady = { id, priority: raft.priorities.of(id), isCurrent: true, lagCount: 0 };
       if (this.transfer('priority', [{ ...steady, fitness: 'fit' }]) !== undefined) return;
     }

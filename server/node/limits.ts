@@ -105,7 +105,7 @@ export const LOG_COMPACT_COPIES_MAX = 16;
 /**
  * A log over its byte budget is compacted to this share of it, to avoid compacting on every commit.
  */
-export const LOG_KEPT_SHARE = 0.75;
+export const LOG_KEPT_FRACTION = 0.75;
 
 /**
  * Extra log that a leader retains beyond the catch-up window while a member is replicating it.
@@ -184,8 +184,8 @@ export const REVISION_SAMPLE_INTERVAL_MS = 300_000;
 export const SWEEP_RETRY_MS = 20;
 
 /** While writers are active, a sweep pauses for this multiple of its slice's duration. */
-export const SWEEP_REST_PARTS = 3;
-export const SWEEP_REST_MS_MIN = 3;
+export const SWEEP_PAUSE_FACTOR = 3;
+export const SWEEP_PAUSE_MS_MIN = 3;
 
 /** Writers count as active for this long after a write, since they may be waiting for the disk. */
 export const WRITERS_ACTIVE_MS = 200;
@@ -224,11 +224,11 @@ export const LEASE_GRACE_MS_MAX = 2000;
 export const LEASE_PAUSE_WRITES_MS_MAX = 5000;
 
 /** Election timeouts for which a member must be current before priority makes it the leader. */
-export const PRIORITY_STEADY_LOOKS: number = 10;
+export const PRIORITY_STEADY_POLLS: number = 10;
 /**
  * Lets a better candidate finish its transfer first, although members look at different moments.
  */
-export const PRIORITY_LOOKS_PER_RANK: number = 3;
+export const PRIORITY_POLLS_PER_RANK: number = 3;
 /**
  * Priority leaves a deliberate transfer alone for this long: enough to defragment or stop a member.
  */
@@ -255,4 +255,4 @@ export const PASSWORD_RESET_TRIES = 3;
 export const PASSWORD_REQUEST_MS_MAX = 3_600_000;
 
 /** While entries are spilled, the log is cut in steps of a few megabytes, or milliseconds. */
-export const SPILLED_LOG_KEPT_SHARE: number = 15 / 16;
+export const SPILLED_LOG_KEPT_FRACTION: number = 15 / 16;

@@ -11,7 +11,7 @@ import type { MvccStore } from '../mvcc/store.ts';
 import { HOUSEWORK_SLICE_MS } from './limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
 import type { ReadListener } from './read-index.ts';
-import { PACED_BYTES_MIN, PACED_LOOK_MS, PACED_WAIT_MS } from './space/limits.ts';
+import { PACED_BYTES_MIN, PACED_POLL_MS, PACED_WAIT_MS } from './space/limits.ts';
 
 export interface ScreenDeps {
   readonly applier: Applier;
@@ -39,7 +39,7 @@ export class ProposalScreen {
   submit(proposal: Proposal, listener: ProposalListener, waitedMs: number = 0): void {
     const { command } = proposal;
     if (this.isPaced && waitedMs < PACED_WAIT_MS && commandCost(command) >= PACED_BYTES_MIN) {
-      this.#submitAfter(PACED_LOOK_MS, proposal, listener, waitedMs);
+      this.#submitAfter(PACED_POLL_MS, proposal, listener, waitedMs);
     } else if (this.#deps.applier.needsMeasuring(command)) {
       this.#submitAfter(MEASURE_RETRY_MS, proposal, listener, waitedMs);
     } else if (this.#refusal(proposal) === undefined) this.#propose(proposal, listener);

@@ -12,9 +12,9 @@ import type { ConfState, Snapshot } from '../raft/types.ts';
 import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
-  LOG_KEPT_SHARE,
+  LOG_KEPT_FRACTION,
   LONE_CATCHUP_ENTRIES,
-  SPILLED_LOG_KEPT_SHARE,
+  SPILLED_LOG_KEPT_FRACTION,
   STREAMED_LOG_BYTES_MAX,
 } from './limits.ts';
 
@@ -191,7 +191,7 @@ export class SnapshotKeeper {
     }
     const window = this.#isLone() ? this.#loneCatchupEntries : this.#catchupEntries;
     const isTooLarge = logBytes > raftLogBytes;
-    const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_SHARE * raftLogBytes) / logBytes;
+    const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_FRACTION * raftLogBytes) / logBytes;
     const byBytes = isTooLarge ? Math.min(index, lastIndex - Math.floor(fitting)) : 0;
     const target = this.#sparing(Math.max(index - window, byBytes));
     const stepMin = isTooLarge ? 0 : this.#compactStep;
@@ -206,7 +206,7 @@ export class SnapshotKeeper {
   #spill(index: number): boolean {
     const { logBytes, firstIndex, lastIndex, spill } = this.#raft;
     if (spill?.hasRoom() !== true) return false;
-    const keptShare = (SPILLED_LOG_KEPT_SHARE * this.#memory.raftLogBytes) / logBytes;
+    const keptShare = (SPILLED_LOG_KEPT_FRACTION * this.#memory.raftLogBytes) / logBytes;
     const keptCount = Math.floor((lastIndex - firstIndex + 1) * keptShare);
     this.#raft.compact(Math.min(index, lastIndex - keptCount), true);
     return true;

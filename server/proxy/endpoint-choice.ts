@@ -12,7 +12,7 @@ export interface GatewayEndpoint {
 }
 
 /** Endpoints with weight 0 get one in this many connections. */
-const UNWEIGHTED_SHARE = 100;
+const WEIGHTED_PREFERENCE_FACTOR = 100;
 
 export class EndpointChoice<Endpoint extends GatewayEndpoint> {
   readonly #endpoints: readonly Endpoint[];
@@ -45,7 +45,7 @@ export class EndpointChoice<Endpoint extends GatewayEndpoint> {
     const weighted = best.filter(({ weight }) => weight > 0);
     const unweighted = best.filter(({ weight }) => weight === 0);
     if (weighted.length === 0) return this.#next(unweighted);
-    const isException = unweighted.length > 0 && this.#random() * UNWEIGHTED_SHARE < 1;
+    const isException = unweighted.length > 0 && this.#random() * WEIGHTED_PREFERENCE_FACTOR < 1;
     return isException ? this.#next(unweighted) : this.#byWeight(weighted);
   }
 

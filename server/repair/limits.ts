@@ -1,15 +1,15 @@
 // The limits of reviews and repairs.
 
 /** A read error of shared storage often passes within this time, so a second look waits for it. */
-export const SECOND_LOOK_MS = 500;
+export const RECHECK_PAUSE_MS = 500;
 
 /**
  * The wait between two reviews of a damaged store doubles within these bounds. It is also at least
- * REVIEW_REST_PARTS times as long as the last review, which may read gigabytes.
+ * REVIEW_PAUSE_FACTOR times as long as the last review, which may read gigabytes.
  */
 export const REVIEW_MS_MIN = 1000;
 export const REVIEW_MS_MAX = 30_000;
-export const REVIEW_REST_PARTS = 3;
+export const REVIEW_PAUSE_FACTOR = 3;
 
 /** The wait after a failed repair doubles within these bounds, since each one loads a peer. */
 export const RETRY_MS_MIN = 1000;

@@ -6,11 +6,11 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import {
   READ_ERROR_SURVEYS,
+  RECHECK_PAUSE_MS,
   REPAIRS_MAX,
   REVIEW_MS_MAX,
   REVIEW_MS_MIN,
-  REVIEW_REST_PARTS,
-  SECOND_LOOK_MS,
+  REVIEW_PAUSE_FACTOR,
   SURVEY_INTERVAL_MS,
 } from './limits.ts';
 import {
@@ -139,7 +139,7 @@ export class RepairMachine {
     this.#enter('suspect');
     return [
       log('warn', 'a read of the store has failed; verifying all records', { damage }),
-      { kind: 'review', delayMs: SECOND_LOOK_MS },
+      { kind: 'review', delayMs: RECHECK_PAUSE_MS },
     ];
   }
 
@@ -284,7 +284,7 @@ export class RepairMachine {
 
   #planReview(tookMs: number): number {
     const waitMs = Math.min(Math.max(REVIEW_MS_MIN, 2 * this.#review.waitMs), REVIEW_MS_MAX);
-    const restMs = Math.max(waitMs, REVIEW_REST_PARTS * tookMs);
+    const restMs = Math.max(waitMs, REVIEW_PAUSE_FACTOR * tookMs);
     this.#review = { dueMs: this.#clock.monotonicMs() + restMs, waitMs };
     return restMs;
   }

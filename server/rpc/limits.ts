@@ -106,7 +106,7 @@ export const VERSION_LENGTH_MAX = 64;
  * The fraction of a call's remaining timeout after which it is redirected. clientv3 gives up after
  * 100 attempts, which then last for 99 % of the timeout if it has only one endpoint.
  */
-export const REDIRECT_DEADLINE_SHARE = 0.05;
+export const REDIRECT_DEADLINE_FRACTION = 0.05;
 
 /** The wait before a login without a deadline is redirected. A longer one delays a new watch. */
 export const REDIRECT_LOGIN_MS = 1000;

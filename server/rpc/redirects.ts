@@ -11,7 +11,7 @@ import type { LeaderAbsence } from '../node/leader-contact.ts';
 import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';
 import {
-  REDIRECT_DEADLINE_SHARE,
+  REDIRECT_DEADLINE_FRACTION,
   REDIRECT_LOGIN_MS,
   REDIRECT_STREAM_MS,
   REDIRECT_WATCHER_MS,
@@ -174,7 +174,7 @@ export class Redirects {
    */
   #addCall(call: GrpcCall, absence: LeaderAbsence): void {
     const { startedMs, deadlineMs, path } = call;
-    const shareMs = (deadlineMs - startedMs) * REDIRECT_DEADLINE_SHARE;
+    const shareMs = (deadlineMs - startedMs) * REDIRECT_DEADLINE_FRACTION;
     const isLogin = path.endsWith('/Authenticate');
     const waitMs = isLogin && shareMs === Number.POSITIVE_INFINITY ? REDIRECT_LOGIN_MS : shareMs;
     const ending = isLogin ? LOGIN_ENDING : CALL_ENDING;

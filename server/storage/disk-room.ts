@@ -7,7 +7,7 @@ import { type DiskSpace, diskSpaceOf } from '../../lib/process/disk-space.ts';
 import type { DataPaths } from './data-dir.ts';
 import {
   LOG_RESERVE_BYTES,
-  RESERVE_DISK_PART,
+  RESERVE_DISK_FRACTION,
   RESERVED_FLUSHES,
   RESERVED_STEPS,
   SEGMENT_BYTES_MIN,
@@ -83,7 +83,7 @@ export function segmentBytesOn(directory: string): number {
 function roomOf({ freeBytes, totalBytes }: DiskSpace, wantedBytes: number): Room {
   return {
     freeBytes,
-    reserveBytes: Math.ceil(Math.min(wantedBytes, RESERVE_DISK_PART * totalBytes)),
+    reserveBytes: Math.ceil(Math.min(wantedBytes, RESERVE_DISK_FRACTION * totalBytes)),
   };
 }
 

@@ -26,7 +26,7 @@ export const PEER_EXPORTS_WAITING_MAX = 16;
  * size and records just over half a page twice, and there are other writers too. A thread writes 20
  * MB in this time.
  */
-export const EXPORT_LOOK_MS = 100;
+export const EXPORT_POLL_MS = 100;
 
 /**
  * Bytes of an export that are read at once: worth a turn of the event loop, and little enough for
@@ -41,10 +41,10 @@ export const EXPORT_PIECE_BYTES: number = 512 * 1024;
 export const RECEIVED_SYNC_BYTES: number = 4 * 1024 * 1024;
 
 /** The longest pause after a piece. On a slow link, pieces take long but cause little load. */
-export const RECEIVE_REST_MS_MAX = 50;
+export const RECEIVE_PAUSE_MS_MAX = 50;
 
 /** Total pause time per received database. */
-export const RECEIVE_RESTS_MS_MAX = 60_000;
+export const RECEIVE_PAUSES_MS_MAX = 60_000;
 
 /** Entries of a spill that are read together: what one Raft message holds. */
 export const SPILL_CHUNK_BYTES: number = 1024 * 1024;
@@ -65,14 +65,14 @@ export const SEGMENTS_PER_SMALL_DISK = 64;
 export const SEGMENT_BYTES_MIN: number = 4_000_000;
 
 /** The most of a disk that is kept free, so that a small one stays usable. */
-export const RESERVE_DISK_PART: number = 1 / 4;
+export const RESERVE_DISK_FRACTION: number = 1 / 4;
 
 /**
  * The free space that a defragmentation, a received store and a repair leave: half of the log's
  * reserve, or an eighth of a small disk's. They may use the rest, since they end by freeing space.
  */
 export const COPY_FREE_BYTES_MIN: number = LOG_RESERVE_BYTES / 2;
-export const COPY_FREE_DISK_FRACTION: number = RESERVE_DISK_PART / 8;
+export const COPY_FREE_DISK_FRACTION: number = RESERVE_DISK_FRACTION / 8;
 
 /**
  * A smaller store is sent as a database. Its files are mostly RocksDB's logs, which hold deleted

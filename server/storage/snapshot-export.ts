@@ -14,8 +14,8 @@ import { scratchBytes, storeRoom } from './disk-room.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,
-  EXPORT_LOOK_MS,
   EXPORT_PIECE_BYTES,
+  EXPORT_POLL_MS,
   LINKED_STORE_BYTES_MIN,
   PEER_EXPORTS_MAX,
   PEER_EXPORTS_WAITING_MAX,
@@ -262,7 +262,7 @@ export class SnapshotExports {
     let look: NodeJS.Timeout | undefined;
     try {
       await this.#checkRoom(making);
-      look = setInterval(() => void this.#look(making, abort), EXPORT_LOOK_MS);
+      look = setInterval(() => void this.#look(making, abort), EXPORT_POLL_MS);
       const options = { durable: false, onView, signal: abort.signal };
       return (await exportSnapshot(store, path, options)).sizeBytes;
     } finally {

@@ -4,7 +4,7 @@ import { open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { move } from '../../lib/process/durable-files.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
-import { RECEIVE_REST_MS_MAX, RECEIVE_RESTS_MS_MAX, RECEIVED_SYNC_BYTES } from './limits.ts';
+import { RECEIVE_PAUSE_MS_MAX, RECEIVE_PAUSES_MS_MAX, RECEIVED_SYNC_BYTES } from './limits.ts';
 
 let receiveCount = 0;
 
@@ -35,8 +35,8 @@ export async function receiveDatabase(
         if (unsyncedBytes < RECEIVED_SYNC_BYTES) continue;
         await file.datasync();
         unsyncedBytes = 0;
-        if (restedMs < RECEIVE_RESTS_MS_MAX && mayRest()) {
-          const restMs = Math.min(performance.now() - pieceStartMs, RECEIVE_REST_MS_MAX);
+        if (restedMs < RECEIVE_PAUSES_MS_MAX && mayRest()) {
+          const restMs = Math.min(performance.now() - pieceStartMs, RECEIVE_PAUSE_MS_MAX);
           restedMs += restMs;
           await sleep(restMs);
         }

@@ -18,7 +18,7 @@ import { SteadyLoad } from './steady-load.ts';
  */
 const NOTICE_MS = 3000;
 /** A member redials a silent stream every 5 s, and may need two tries to find a way for both. */
-const LOOK_MS = 12_000;
+const POLL_MS = 12_000;
 /** Far more than heartbeats and probes add up to. */
 const VALUE_BYTES = 200_000;
 
@@ -88,7 +88,7 @@ async function blockOneWay(cluster: TestCluster, direction: 'to' | 'from'): Prom
     }
     await delay(NOTICE_MS);
     const before = await indexOf(follower);
-    await delay(LOOK_MS);
+    await delay(POLL_MS);
     const after = await indexOf(follower);
     expect(after === before, `${follower.name} went from ${before} to ${after}`);
     const lag = (await indexOf(leader)) - after;

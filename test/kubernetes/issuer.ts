@@ -8,7 +8,7 @@ import { until } from '../support/until.ts';
 import type { Kube } from './kube.ts';
 
 const API = '/apis/cert-manager.io/v1';
-const LOOK_MS = 500;
+const POLL_MS = 500;
 const LIFETIME_MS = 86_400_000;
 const CALLERS = '127.0.0.1';
 
@@ -118,7 +118,7 @@ export class Issuer {
     // What fails is tried again: the API server is busy, or was restarted.
     const answered = this.#answerAll().catch(() => {});
     void answered.then(() => {
-      this.#timer = setTimeout(() => this.#look(), LOOK_MS);
+      this.#timer = setTimeout(() => this.#look(), POLL_MS);
     });
   }
 

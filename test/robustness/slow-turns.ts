@@ -5,7 +5,7 @@
 import { printErrorLine } from '../../lib/process/output.ts';
 import { threadTimeMs } from '../support/thread-time.ts';
 
-const LOOK_MS = 2;
+const POLL_MS = 2;
 const TOLD_MS = 15;
 
 let lastMs = performance.now();
@@ -13,7 +13,7 @@ let lastWorkMs = threadTimeMs();
 
 setInterval(() => {
   const nowMs = performance.now();
-  const tookMs = nowMs - lastMs - LOOK_MS;
+  const tookMs = nowMs - lastMs - POLL_MS;
   if (tookMs > TOLD_MS) {
     const workedMs = Math.min(tookMs, threadTimeMs() - lastWorkMs);
     const at = Date.now();
@@ -21,4 +21,4 @@ setInterval(() => {
   }
   lastMs = nowMs;
   lastWorkMs = threadTimeMs();
-}, LOOK_MS).unref();
+}, POLL_MS).unref();

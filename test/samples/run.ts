@@ -25,7 +25,7 @@ const VALUE_BYTES = 128 * 1024;
 const WRITERS = 4;
 const VOLUMES_WRITTEN = 10;
 /** Of the quota, for the keys and again for their history. */
-const LIVE_SHARE = 0.4;
+const LIVE_FRACTION = 0.4;
 const PATIENT = { timeoutMs: 120_000 };
 
 const pods = new Pods();
@@ -95,7 +95,7 @@ function check({ volumeBytes, quotaBytes, mode, memoryBytes, replicas }, pool): 
       await client.kv.compact(header.revision, { physical: true, ...PATIENT });
     };
     const keyOf = (i: number): string => `${i % 3 === 0 ? 'old' : 'live'}/${i}`;
-    const keys = Math.floor((LIVE_SHARE * quotaBytes) / VALUE_BYTES);
+    const keys = Math.floor((LIVE_FRACTION * quotaBytes) / VALUE_BYTES);
     await write(keys, keyOf);
     // A twentieth of the keys is left out of each round, so that no table dies as a whole.
     for (let round = 0; count * VALUE_BYTES < VOLUMES_WRITTEN * volumeBytes; round++) {

@@ -14,7 +14,7 @@ import type { Machine } from './sim-machine.ts';
 import { electionTimeoutMs, type SimProcess } from './sim-process.ts';
 import type { SimWorld } from './sim-world.ts';
 
-const LOOK_US = 250_000;
+const POLL_US = 250_000;
 
 /** How long a lease may outlast its time while its leader commits, as docs/disks.md states it. */
 const LEASE_LATE_US =
@@ -48,7 +48,7 @@ export function checkLeasesEnd(world: SimWorld): void {
     if (countdown !== undefined) countdown.isRevoking = true;
   });
   const look = (): void => {
-    queue.after(LOOK_US, look);
+    queue.after(POLL_US, look);
     const process = world.leader;
     if (process?.parts?.lessor.isPrimary !== true) return;
     const { raft, lessor } = process.parts;
@@ -67,7 +67,7 @@ export function checkLeasesEnd(world: SimWorld): void {
       const lifeUs = (ttlSeconds * 1000 + electionTimeoutMs(scenario)) * 1000;
       const isOver = (queue.nowUs - countdown.sinceUs) * (1 - scenario.clockDrift) > lifeUs;
       if (!isOver || !hasCommitted || countdown.isRevoking) continue;
-      countdown.lateUs += LOOK_US;
+      countdown.lateUs += POLL_US;
       if (countdown.lateUs > LEASE_LATE_US) world.fail(`lease ${id} outlasts its time`, undefined);
     }
   };
@@ -90,7 +90,7 @@ export class OthersGoOn {
   start(): void {
     const { world } = this.#clients;
     if (this.#clients.isStopped) return;
-    world.queue.after(2 * LOOK_US, () => this.start());
+    world.queue.after(2 * POLL_US, () => this.start());
     const victim = world.machines.length >= 3 ? world.onlyVictim : undefined;
     if (victim !== this.#victim) this.#lastUs.clear();
     this.#victim = victim;

@@ -11,14 +11,14 @@ import {
   encodePutRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
-import { SPACE_LOOK_MS } from '../../server/member/parts/limits.ts';
+import { SPACE_POLL_MS } from '../../server/member/parts/limits.ts';
 import type { Clients } from './client.ts';
 import { pick } from './scenario.ts';
 import { electionTimeoutMs } from './sim-process.ts';
 import type { SimVolume } from './sim-volume.ts';
 import type { SimWorld } from './sim-world.ts';
 
-const LOOK_US = 100_000;
+const POLL_US = 100_000;
 const VALUE = new Uint8Array(4000);
 const HOARD = { key: utf8Bytes('hoard/'), rangeEnd: utf8Bytes('hoard0') };
 
@@ -39,7 +39,7 @@ export function startSpaceWorkload(clients: Clients): void {
     });
   }
   // The next try does not wait: this one times out at a member without room to catch up.
-  repeat(5 * LOOK_US, (next) => {
+  repeat(5 * POLL_US, (next) => {
     const compact = (): void => {
       const raw = encodeCompactionRequest({ revision: world.model.revision, physical: false });
       write('cleanup', PayloadField.compaction, raw, () => undefined);
@@ -53,9 +53,9 @@ export function startSpaceWorkload(clients: Clients): void {
   // plenty of room therefore gets the time to look once before the rest goes.
   const fill = (volume: SimVolume, level: number): void => {
     if (volume.freeBytes > 2 * volume.reserveBytes) volume.fill(2);
-    world.queue.after(SPACE_LOOK_MS * 1250, () => world.isTrouble && volume.fill(level));
+    world.queue.after(SPACE_POLL_MS * 1250, () => world.isTrouble && volume.fill(level));
   };
-  repeat(LOOK_US, (next) => {
+  repeat(POLL_US, (next) => {
     const { volume } = clients.anyMachine();
     if (!world.isTrouble) for (const machine of world.machines) machine.volume.ballastBytes = 0;
     else if (prng.chance(0.05)) fill(volume, pick(prng, [0.3, 0.4, 0.9, 1.2, 4]));
@@ -73,7 +73,7 @@ export function checkSpace(world: SimWorld, count: (what: string) => void = () =
   const limitUs = (10_000 + 20 * electionTimeoutMs(scenario)) * 1000;
   let neededUs = 0;
   const look = (): void => {
-    queue.after(LOOK_US, look);
+    queue.after(POLL_US, look);
     const members = world.presentMachines;
     for (const { volume, process, number } of members) {
       if (volume.freeBytes < 0) world.fail(`m${number} has filled its disk`, undefined);

@@ -2,7 +2,7 @@
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdBackup } from '../../api/etcd-backup.ts';
 import type { BackupStep, ObservedBackups } from '../../model/backups.ts';
-import { BACKUP_LOOK_MS, REQUEUE_STEADY_MS } from '../view/limits.ts';
+import { BACKUP_POLL_MS, REQUEUE_STEADY_MS } from '../view/limits.ts';
 import { isOver, isSaving, refuseAttempt, stepBackup } from './backup.ts';
 import { stepSchedule } from './schedule.ts';
 
@@ -28,10 +28,10 @@ export function planBackups(observed: ObservedBackups, nowMs: number): BackupPla
     if (timetable === undefined) continue;
     steps.push(...stepSchedule({ observed, nowMs, schedule, timetable }));
     if (timetable.kind === 'read' && timetable.nextMs !== undefined) {
-      waits.push(Math.max(BACKUP_LOOK_MS, timetable.nextMs - nowMs));
+      waits.push(Math.max(BACKUP_POLL_MS, timetable.nextMs - nowMs));
     }
   }
-  if (steps.length > 0 || oldestFirst.some((backup) => !isOver(backup))) waits.push(BACKUP_LOOK_MS);
+  if (steps.length > 0 || oldestFirst.some((backup) => !isOver(backup))) waits.push(BACKUP_POLL_MS);
   return { steps, requeueAfterMs: Math.min(...waits) };
 }
 

@@ -8,7 +8,7 @@
 //    data in memory, Pod built otherwise          such a Pod cannot be recreated in place
 import { parseQuantity } from '../../api/quantity.ts';
 import { parseTime } from '../../api/time.ts';
-import { SHRINK_ROOM_RATIO } from '../view/limits.ts';
+import { SHRINK_ROOM_FRACTION } from '../view/limits.ts';
 import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Latches } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
@@ -33,7 +33,7 @@ export function needsNewMember(view: ClusterView, member: MemberView): boolean {
 /** A smaller volume would be full soon. */
 export function isTooFullToShrink(view: ClusterView, member: MemberView): boolean {
   const size = parseQuantity(view.spec.storage.size) ?? 0;
-  const needed = (member.answer?.dbSizeBytes ?? 0) / SHRINK_ROOM_RATIO;
+  const needed = (member.answer?.dbSizeBytes ?? 0) / SHRINK_ROOM_FRACTION;
   return isLarger(view, member) && needed > size;
 }
 

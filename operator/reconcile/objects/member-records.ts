@@ -12,7 +12,7 @@ import { imageToRecord } from '../backups/upgrade-backup.ts';
 import { failingWith } from '../rollout/failed-roll.ts';
 import { withoutFutureTimes } from '../view/future-times.ts';
 import { isVouched } from '../view/identity.ts';
-import { REPLAY_LOOK_MS } from '../view/limits.ts';
+import { REPLAY_POLL_MS } from '../view/limits.ts';
 import { containerKey, isWaiting } from '../view/pod-problems.ts';
 import { isTimerPaused, resumedSinceMs } from '../view/replacement-timer.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
@@ -161,7 +161,7 @@ function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
 
 /** Replaying a long log may take any amount of time, as long as it makes progress. */
 function hasProgressed(view: ClusterView, { name, object }: MemberView, sinceMs: number): boolean {
-  if (view.nowMs - sinceMs < REPLAY_LOOK_MS) return false;
+  if (view.nowMs - sinceMs < REPLAY_POLL_MS) return false;
   const index = replayedIndex(view, name);
   return index !== undefined && index > (object.status?.appliedIndex ?? index);
 }

@@ -23,7 +23,7 @@ import { takeoverIn } from '../takeover/report.ts';
 import { rotationOf } from '../tls/ca-rotation.ts';
 import { certificatesIn } from '../tls/certificates.ts';
 import { authIn } from '../users/auth.ts';
-import { LAG_STEP_ENTRIES, STEADY_RATIO } from '../view/limits.ts';
+import { LAG_STEP_ENTRIES, STEADY_FRACTION } from '../view/limits.ts';
 import type { Latches, Step } from '../view/step.ts';
 import { lowestVersion } from '../view/target-version.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -167,7 +167,7 @@ function roleOf({ listed, isLeader }: MemberView): MemberStatusEntry['role'] {
  * step; then rounds the real value down to whole steps. Small fluctuations cause no status write.
  */
 export function steady(published: number | undefined, real: number, step: number): number {
-  const near = Math.max(step, (published ?? 0) * STEADY_RATIO);
+  const near = Math.max(step, (published ?? 0) * STEADY_FRACTION);
   if (published !== undefined && Math.abs(real - published) <= near) return published;
   return Math.floor(real / step) * step;
 }

@@ -11,10 +11,10 @@ import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import {
-  FREE_ENOUGH_RATIO,
+  FREE_ENOUGH_FRACTION,
   GROWTH_FACTOR,
   GROWTH_MS_MAX,
-  SHRINK_ROOM_RATIO,
+  SHRINK_ROOM_FRACTION,
   WAIT_REPORT_MS,
 } from '../view/limits.ts';
 import { hasFullVolume, hasOldConfig, hasOldPod, hasShortDisk } from '../view/pod-problems.ts';
@@ -99,7 +99,7 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
   const isTight = (member: MemberView): boolean => {
     const room = Math.max(size, capacityOf(member));
     const usedBytes = usageOf(view, member)?.sizeBytes ?? 0;
-    return quotaWanted(spec) >= room && usedBytes >= room * SHRINK_ROOM_RATIO;
+    return quotaWanted(spec) >= room && usedBytes >= room * SHRINK_ROOM_FRACTION;
   };
   // An exit from before the last expansion says nothing about the volume of today.
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? Number.NEGATIVE_INFINITY;
@@ -126,7 +126,7 @@ function growthDue(view: ClusterView): GrowthStep | undefined {
  * alarm without noSpaceRemedy, compares the total size, which raised the alarm.
  */
 function nearlyFull(view: ClusterView): readonly MemberView[] {
-  const enough = quotaWanted(view.spec) * FREE_ENOUGH_RATIO;
+  const enough = quotaWanted(view.spec) * FREE_ENOUGH_FRACTION;
   return view.members.filter((member) => {
     const { inUseBytes = 0, sizeBytes = 0 } = usageOf(view, member) ?? {};
     const isStuck = member.alarms.includes('NOSPACE') && !view.spec.noSpaceRemedy;

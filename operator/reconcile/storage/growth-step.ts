@@ -1,7 +1,7 @@
 // Computes how far a nearly full database grows: to twice its quota, on volumes of twice that size,
 // and never beyond the limit. Volumes grow first, because a quota larger than its volume does not
 // prevent a full disk.
-import { GROWTH_FACTOR, SHRINK_ROOM_RATIO } from '../view/limits.ts';
+import { GROWTH_FACTOR, SHRINK_ROOM_FRACTION } from '../view/limits.ts';
 
 export interface Room {
   readonly quotaBytes: number;
@@ -19,10 +19,10 @@ export type GrowthStep =
   | { readonly kind: 'limit' };
 
 export function nextGrowth({ quotaBytes, sizeBytes, volumeBytes, limitBytes }: Room): GrowthStep {
-  const most = Math.floor(limitBytes * SHRINK_ROOM_RATIO);
+  const most = Math.floor(limitBytes * SHRINK_ROOM_FRACTION);
   const bytes = Math.min(quotaBytes * GROWTH_FACTOR, most);
   if (bytes <= quotaBytes) return { kind: 'limit' };
-  const needed = bytes / SHRINK_ROOM_RATIO;
+  const needed = bytes / SHRINK_ROOM_FRACTION;
   if (volumeBytes >= needed) return { kind: 'quota', bytes };
   return sizeBytes >= needed ? { kind: 'waiting' } : { kind: 'volumes', bytes: needed };
 }

@@ -17,8 +17,8 @@ import {
   COMPACT_AGAIN_MS,
   COMPACT_DELETED_MS,
   COMPACTION_MS,
-  FREE_ENOUGH_RATIO,
-  RECLAIM_RATIO_MIN,
+  FREE_ENOUGH_FRACTION,
+  RECLAIM_FRACTION_MIN,
 } from '../view/limits.ts';
 import { hasFullVolume, hasShortDisk } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
@@ -72,12 +72,12 @@ function revisionOf({ members }: ClusterView): number {
 }
 
 function isFull({ sizeBytes, quotaBytes }: Usage): boolean {
-  return sizeBytes >= quotaBytes * FREE_ENOUGH_RATIO;
+  return sizeBytes >= quotaBytes * FREE_ENOUGH_FRACTION;
 }
 
 function isReclaimable(usage: Usage): boolean {
   const { sizeBytes, inUseBytes } = usage;
-  return isFull(usage) && sizeBytes - inUseBytes >= sizeBytes * RECLAIM_RATIO_MIN;
+  return isFull(usage) && sizeBytes - inUseBytes >= sizeBytes * RECLAIM_FRACTION_MIN;
 }
 
 function report(view: ClusterView, space: SpaceStatus): Step {

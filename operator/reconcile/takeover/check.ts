@@ -21,7 +21,7 @@ import type { ObservedSecret } from '../../model/secrets.ts';
 import { memberNames } from '../../specs/certificates.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { memberOfUrls } from '../view/identity.ts';
-import { FREE_ENOUGH_RATIO, JOIN_ROOM_FACTOR } from '../view/limits.ts';
+import { FREE_ENOUGH_FRACTION, JOIN_ROOM_FACTOR } from '../view/limits.ts';
 import { minorOf } from '../view/upgrade-notes.ts';
 import type { ClusterView } from '../view/view.ts';
 import { expectedDifferences } from './access.ts';
@@ -218,7 +218,7 @@ function quota(view: ClusterView, reportedBytes: number = 0): readonly string[] 
   const used = Math.max(0, ...answers.map(({ dbSizeBytes }) => dbSizeBytes));
   const needed = Math.max(
     reportedBytes,
-    used / FREE_ENOUGH_RATIO,
+    used / FREE_ENOUGH_FRACTION,
     ...answers.map(({ dbQuotaBytes = 0 }) => dbQuotaBytes),
   );
   const room = used * JOIN_ROOM_FACTOR;

@@ -26,7 +26,7 @@ import type {
   PresentSecret,
 } from '../../model/secrets.ts';
 import { buildCertificates, buildCopies, memberWildcard } from '../../specs/certificates.ts';
-import { RENEWED_AT_RATIO } from '../view/limits.ts';
+import { RENEWED_AT_FRACTION } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import {
@@ -198,13 +198,13 @@ function withRequest({ cluster }: ClusterView, template: Template): Template {
 export function isPremature({ certificate }: PresentSecret, nowMs: number): boolean {
   const { notBeforeMs = 0, notAfterMs = 0 } = certificate ?? {};
   const aheadMs = notBeforeMs - nowMs;
-  return aheadMs > 0 && aheadMs < (notAfterMs - notBeforeMs) * (1 - RENEWED_AT_RATIO);
+  return aheadMs > 0 && aheadMs < (notAfterMs - notBeforeMs) * (1 - RENEWED_AT_FRACTION);
 }
 
 function isDue({ certificate }: PresentSecret, nowMs: number): boolean {
   if (certificate === undefined) return true;
   const { notBeforeMs, notAfterMs } = certificate;
-  return nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_RATIO;
+  return nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_FRACTION;
 }
 
 /**

@@ -12,7 +12,7 @@ import type { CertificateTemplate } from '../../model/secrets.ts';
 import type { ObservedUser, UserAct } from '../../model/users.ts';
 import { CERTIFICATE_LIFETIME_MS } from '../../specs/limits.ts';
 import { isPremature } from '../tls/certificates.ts';
-import { RENEWED_AT_RATIO } from '../view/limits.ts';
+import { RENEWED_AT_FRACTION } from '../view/limits.ts';
 
 export type Credentials =
   /** The operator signs it. */
@@ -58,7 +58,7 @@ function changeOf({ certificate, example }: ObservedUser, nowMs: number): Change
   if (own === undefined) return { why: `recreated: ${problem}` };
   if (isPremature(certificate, nowMs)) return { why: 'renewed: it is not valid yet' };
   const { notBeforeMs, notAfterMs } = own;
-  if (nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_RATIO) {
+  if (nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_FRACTION) {
     return { why: 'renewed' };
   }
   if (example?.kind !== 'present' || example.certificate === undefined) return undefined;

@@ -39,10 +39,10 @@ export const CAUGHT_UP_ENTRIES = 5_000;
 export const GROWTH_RETRY_MS = 60_000;
 
 /** A smaller volume has room for the database, its log and snapshots, and for growth. */
-export const SHRINK_ROOM_RATIO = 0.5;
+export const SHRINK_ROOM_FRACTION = 0.5;
 
 /** How often the progress of a member that replays its log is checked and recorded. */
-export const REPLAY_LOOK_MS = 30_000;
+export const REPLAY_POLL_MS = 30_000;
 
 /** The number of replacement times to retain; covers the largest maxPerHour. */
 export const REPLACEMENTS_KEPT = 60;
@@ -51,7 +51,7 @@ export const REPLACEMENTS_KEPT = 60;
  * Published sizes and lags follow the real ones in steps, so that a busy cluster does not make a
  * busy API server.
  */
-export const STEADY_RATIO = 0.25;
+export const STEADY_FRACTION = 0.25;
 export const LAG_STEP_ENTRIES = 1_000;
 
 /** Attempts to find an unused name. A cluster uses about a dozen out of 14 million. */
@@ -84,9 +84,9 @@ export const POD_HELD_AFTER_MS = 60_000;
 export const CHECK_VALID_MS = 600_000;
 
 /** Below this share of the quota there is space for more writes, so the alarm is disarmed. */
-export const FREE_ENOUGH_RATIO = 0.8;
+export const FREE_ENOUGH_FRACTION = 0.8;
 /** A defragmentation that frees less of the database is not worth the pause. */
-export const RECLAIM_RATIO_MIN = 0.05;
+export const RECLAIM_FRACTION_MIN = 0.05;
 /** Each growth restarts all members: from 2Gi to 64Gi there are five. */
 export const GROWTH_FACTOR = 2;
 /** Time to expand volumes and restart members one by one. Taking longer indicates a fault. */
@@ -114,7 +114,7 @@ export const START_MS_MAX = 1_800_000;
 export const STEADY_START_MS = 60_000;
 
 /** Renew at this share of a certificate's lifetime. The rest covers weeks of operator downtime. */
-export const RENEWED_AT_RATIO: number = 2 / 3;
+export const RENEWED_AT_FRACTION: number = 2 / 3;
 
 /**
  * Time for a Secret to reach a container that does not report its files. The kubelet syncs once a
@@ -123,7 +123,7 @@ export const RENEWED_AT_RATIO: number = 2 / 3;
 export const FILES_ARRIVE_MS = 150_000;
 
 /** A watch reports changes of backup Pods. This poll is for deadlines and retries. */
-export const BACKUP_LOOK_MS = 5_000;
+export const BACKUP_POLL_MS = 5_000;
 /** Before the second attempt; twice as long before each further one. */
 export const BACKUP_RETRY_MS = 15_000;
 

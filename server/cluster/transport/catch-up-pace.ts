@@ -11,8 +11,8 @@
 
 import {
   CATCH_UP_FILL_MS_MAX,
-  CATCH_UP_REST_MS_MAX,
-  CATCH_UP_RESTS_MS_MAX,
+  CATCH_UP_PAUSE_MS_MAX,
+  CATCH_UP_PAUSES_MS_MAX,
   CATCH_UP_SLICE_BYTES,
 } from './limits.ts';
 
@@ -36,7 +36,7 @@ export class CatchUpPace {
     this.#sliceBytes += sizeBytes;
     // In the middle of a message there may be nothing to wait for.
     if (this.#sliceBytes < CATCH_UP_SLICE_BYTES || lastIndex <= this.#durableIndex) return false;
-    if (this.#restedMs >= CATCH_UP_RESTS_MS_MAX) return false;
+    if (this.#restedMs >= CATCH_UP_PAUSES_MS_MAX) return false;
     this.#awaitedIndex = lastIndex;
     return true;
   }
@@ -48,7 +48,7 @@ export class CatchUpPace {
   settled(index: number, nowMs: number): number | undefined {
     this.#durableIndex = index;
     if (this.#awaitedIndex === undefined || index < this.#awaitedIndex) return undefined;
-    const restMs = Math.min(nowMs - this.#sliceStartMs, CATCH_UP_REST_MS_MAX);
+    const restMs = Math.min(nowMs - this.#sliceStartMs, CATCH_UP_PAUSE_MS_MAX);
     this.#restedMs += restMs;
     this.reset();
     return restMs;

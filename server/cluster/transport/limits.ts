@@ -26,10 +26,10 @@ export const CATCH_UP_SLICE_BYTES: number = 512 * 1024;
 export const CATCH_UP_FILL_MS_MAX = 100;
 
 /** The longest pause, so that pacing does not prolong a join too much on a slow machine. */
-export const CATCH_UP_REST_MS_MAX = 50;
+export const CATCH_UP_PAUSE_MS_MAX = 50;
 
 /** Total pause time per stream. A join takes at most this much longer. */
-export const CATCH_UP_RESTS_MS_MAX = 60_000;
+export const CATCH_UP_PAUSES_MS_MAX = 60_000;
 
 /**
  * Timeout for a slice's acknowledgement, which never comes if Raft did not expect those entries.
@@ -140,7 +140,7 @@ export const RENEWAL_CONNECTIONS_MAX = 4;
 export const SLOW_LEADER_TIMEOUT_FACTOR = 3;
 
 /** An answer within this share of the usual timeout shows that the leader is no longer slow. */
-export const QUICK_RENEWAL_SHARE = 0.25;
+export const QUICK_RENEWAL_FRACTION = 0.25;
 
 /** Renewals queued for a connection. Clients retry rejected ones. */
 export const RENEWALS_WAITING_MAX = 65_536;

@@ -1,7 +1,7 @@
 // How long a follower waits for one leader to answer renewals. The timeout is short at first, so
 // that a dead connection is replaced soon, and longer while the leader is known to be slow.
 
-import { QUICK_RENEWAL_SHARE, SLOW_LEADER_TIMEOUT_FACTOR } from './limits.ts';
+import { QUICK_RENEWAL_FRACTION, SLOW_LEADER_TIMEOUT_FACTOR } from './limits.ts';
 
 export class RenewalTimeout {
   readonly #usualMs: number;
@@ -20,6 +20,6 @@ export class RenewalTimeout {
   }
 
   onAnswered(tookMs: number): void {
-    if (tookMs <= this.#usualMs * QUICK_RENEWAL_SHARE) this.#isSlow = false;
+    if (tookMs <= this.#usualMs * QUICK_RENEWAL_FRACTION) this.#isSlow = false;
   }
 }

@@ -15,7 +15,7 @@ import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { SnapshotExports } from '../../storage/snapshot-export.ts';
-import { RECEIVED_LOOK_MS } from '../parts/limits.ts';
+import { RECEIVED_POLL_MS } from '../parts/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
 
 export function databaseFiles(
@@ -40,7 +40,7 @@ export function databaseFiles(
       // The next start removes any leftovers.
       else received.release(index).catch(() => undefined);
     };
-    setTimeout(look, RECEIVED_LOOK_MS).unref();
+    setTimeout(look, RECEIVED_POLL_MS).unref();
   };
   return {
     openExports: (exportLogger) =>

@@ -13,7 +13,7 @@ import type {
 } from '../../repair/repair-machine.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { damageOf, isReadError } from '../../storage/rocks/errors.ts';
-import { CHECK_REST_PARTS } from '../../storage/scrub/limits.ts';
+import { CHECK_PAUSE_FACTOR } from '../../storage/scrub/limits.ts';
 import { Scrubber } from '../../storage/scrub/scrubber.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 import type { DataDirectory, RepairPeers } from '../parts/disk-ports.ts';
@@ -163,7 +163,7 @@ export class DiskKeeper {
   async #review(): Promise<() => readonly RepairEffect[]> {
     const { host, machine, logger } = this.#deps;
     const startMs = host.clock.monotonicMs();
-    const restParts = machine.state === 'suspect' ? 0 : CHECK_REST_PARTS;
+    const restParts = machine.state === 'suspect' ? 0 : CHECK_PAUSE_FACTOR;
     const reading = this.#running?.scrubber.readRecords(restParts).then(() => true);
     const review = await (reading ?? isUsable(this.#store)).then(
       (isWhole): Review => ({ kind: isWhole ? 'intact' : 'unknown' }),

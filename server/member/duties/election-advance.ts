@@ -3,7 +3,7 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
-import { ELECTION_LOOK_INTERVAL_MS, ELECTION_LOOKS_MAX } from '../parts/limits.ts';
+import { ELECTION_POLL_INTERVAL_MS, ELECTION_POLLS_MAX } from '../parts/limits.ts';
 
 /** Peers that must be connected before the ticks are advanced. */
 const PEERS_MIN = 2;
@@ -30,12 +30,12 @@ export function startElectionAdvance(deps: ElectionAdvanceDeps): Cancel {
   }
   logger.info('starting initial election tick advance', { 'election-ticks': electionTicks });
   let looks = 0;
-  const cancel = deps.scheduler.every(ELECTION_LOOK_INTERVAL_MS, () => {
+  const cancel = deps.scheduler.every(ELECTION_POLL_INTERVAL_MS, () => {
     looks++;
     const peers = deps.activePeers();
     // etcd advances the ticks even with a leader. We do not, to avoid disturbing a leader's own
     // clock.
-    if (deps.hasLeader() || looks === ELECTION_LOOKS_MAX) cancel();
+    if (deps.hasLeader() || looks === ELECTION_POLLS_MAX) cancel();
     else if (peers >= PEERS_MIN) {
       cancel();
       const ticks = Math.max(0, electionTicks - TICKS_LEFT);

@@ -5,7 +5,7 @@ import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { type LearnerDecision, LearnerKeeper } from '../../node/learner-keeper.ts';
-import { LEARNER_LOOK_INTERVAL_MS } from '../parts/limits.ts';
+import { LEARNER_POLL_INTERVAL_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 type Member = Parts<'host' | 'config' | 'membership' | 'raft' | 'node' | 'changes'>;
@@ -19,7 +19,7 @@ export function startLearnerDuties(
   const keeper = new LearnerKeeper(member.config.learners);
   if (keeper.isOff) return () => undefined;
   let isBusy = false;
-  return member.host.scheduler.every(LEARNER_LOOK_INTERVAL_MS, () => {
+  return member.host.scheduler.every(LEARNER_POLL_INTERVAL_MS, () => {
     if (!member.node.isLeader) {
       keeper.reset();
       return;

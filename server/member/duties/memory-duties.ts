@@ -9,7 +9,7 @@ import {
   neededLimitBytes,
 } from '../../../lib/base/memory-budget.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
-import { MEMORY_LOOK_MS } from '../parts/limits.ts';
+import { MEMORY_POLL_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
 
@@ -40,5 +40,5 @@ export function startMemoryDuties(
     });
   };
   look();
-  return host.scheduler.every(MEMORY_LOOK_MS, look);
+  return host.scheduler.every(MEMORY_POLL_MS, look);
 }

@@ -20,9 +20,9 @@ import {
 } from '../../node/space/plan-space.ts';
 import {
   HURRIED_SPACE_LEVEL,
-  HURRIED_SPACE_LOOK_MS,
-  IDLE_SPACE_LOOK_MS,
-  SPACE_LOOK_MS,
+  HURRIED_SPACE_POLL_MS,
+  IDLE_SPACE_POLL_MS,
+  SPACE_POLL_MS,
   SPACE_RETRY_MS,
 } from '../parts/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
@@ -80,11 +80,11 @@ class SpaceDuties {
   #poll(): void {
     const { host, node, disk } = this.#member;
     const next = (): void => {
-      const delayMs = this.#level < HURRIED_SPACE_LEVEL ? HURRIED_SPACE_LOOK_MS : SPACE_LOOK_MS;
+      const delayMs = this.#level < HURRIED_SPACE_LEVEL ? HURRIED_SPACE_POLL_MS : SPACE_POLL_MS;
       if (!this.#isStopped) this.#cancel = host.scheduler.after(delayMs, () => this.#poll());
     };
     const isWritten = node.appliedIndex !== this.#checked.index;
-    const isDue = this.#nowMs - this.#checked.atMs >= IDLE_SPACE_LOOK_MS;
+    const isDue = this.#nowMs - this.#checked.atMs >= IDLE_SPACE_POLL_MS;
     if (isWritten || isDue || disk.space !== 'room' || node.applier.hasNoSpace) {
       this.#checked = { index: node.appliedIndex, atMs: this.#nowMs };
       this.#check(isWritten).then(next, this.#hooks.onFatal);

@@ -28,7 +28,7 @@ import { HEALTH_INTERVAL_MS, PEER_URL_LENGTH_MAX, PEER_URLS_MAX } from './limits
  * etcd: readyPercentThreshold. The share of the leader's log a learner must have before it may
  * vote.
  */
-const READY_SHARE = 0.9;
+const READY_FRACTION = 0.9;
 
 export interface ClusterPortDeps {
   readonly node: Node;
@@ -184,10 +184,10 @@ export class ClusterChanges implements ClusterPort {
     const leader = members.find((member) => member.id === membership.localId);
     if (members.length === 0 || leader === undefined) return new EtcdError('notLeader');
     if (learner === undefined) return new EtcdError('memberNotFound');
-    if (learner.match < READY_SHARE * leader.match) {
+    if (learner.match < READY_FRACTION * leader.match) {
       logger.error('rejecting promote learner: learner is not ready', {
         'learner-ready-percent': learner.match / leader.match,
-        'ready-percent-threshold': READY_SHARE,
+        'ready-percent-threshold': READY_FRACTION,
       });
       return new EtcdError('learnerNotReady');
     }

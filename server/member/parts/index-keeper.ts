@@ -17,12 +17,12 @@ import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import {
   CHECKPOINT_AT_STOP_MS_MAX,
   CHECKPOINT_AT_STOP_WITHIN_MS,
-  CHECKPOINT_BUSY_PARTS,
-  CHECKPOINT_LOOK_MS,
+  CHECKPOINT_BUSY_FACTOR,
+  CHECKPOINT_PAUSE_FACTOR,
+  CHECKPOINT_PAUSE_MS_MIN,
+  CHECKPOINT_POLL_MS,
+  CHECKPOINT_RECORDS_FACTOR,
   CHECKPOINT_RECORDS_MIN,
-  CHECKPOINT_REST_MS_MIN,
-  CHECKPOINT_REST_PARTS,
-  CHECKPOINT_TAIL_PARTS,
   HASHED_KEYS_PER_TURN,
   IDLE_REQUESTS_MAX,
 } from './limits.ts';
@@ -74,7 +74,7 @@ export class IndexKeeper {
   }
 
   start(): void {
-    this.#cancel = this.#deps.scheduler.every(CHECKPOINT_LOOK_MS, () => this.#look());
+    this.#cancel = this.#deps.scheduler.every(CHECKPOINT_POLL_MS, () => this.#look());
     this.#hashKeys();
   }
 
@@ -112,8 +112,8 @@ export class IndexKeeper {
     this.#isIdle = requests - this.#requests <= IDLE_REQUESTS_MAX;
     this.#requests = requests;
     const restMs = Math.max(
-      CHECKPOINT_REST_MS_MIN,
-      this.#isIdle ? 0 : this.#last.busyMs * CHECKPOINT_REST_PARTS,
+      CHECKPOINT_PAUSE_MS_MIN,
+      this.#isIdle ? 0 : this.#last.busyMs * CHECKPOINT_PAUSE_FACTOR,
     );
     const isResting = this.#deps.clock.monotonicMs() < this.#last.startMs + restMs;
     if (this.#making !== undefined || isResting || !this.#isDue()) return;
@@ -131,7 +131,7 @@ export class IndexKeeper {
 
   /** Whether too many records follow a checkpoint that started at this change count. */
   #isMuchSince(changes: number): boolean {
-    return (this.#changes() - changes) * CHECKPOINT_TAIL_PARTS > this.#records();
+    return (this.#changes() - changes) * CHECKPOINT_RECORDS_FACTOR > this.#records();
   }
 
   /**
@@ -187,7 +187,7 @@ export class IndexKeeper {
         await file.write(piece);
         // Snapshots and compactions take priority, because callers wait for them.
         const isBusy = !this.#isIdle || (backend.openReadCount?.() ?? 0) > 0;
-        if (!this.#isStopping && isBusy) await this.#pause(tookMs * (CHECKPOINT_BUSY_PARTS - 1));
+        if (!this.#isStopping && isBusy) await this.#pause(tookMs * (CHECKPOINT_BUSY_FACTOR - 1));
       }
     } catch (error) {
       await file.abandon().catch(() => undefined);

@@ -10,7 +10,7 @@ export const CALLS_GRACE_MS = 5000;
 export const REMOVED_GRACE_MS = 1000;
 
 /** How often a removed member checks whether it may stop. */
-export const REMOVED_LOOK_MS = 50;
+export const REMOVED_POLL_MS = 50;
 
 /**
  * How long a removed leader waits for the remaining members to learn of its removal. A partition
@@ -31,7 +31,7 @@ export const HAND_OVER_MS = 3000;
 export const LEADER_QUESTION_MS = 2000;
 
 /** How often a diverged member checks whether it has received the leader's data. */
-export const RECOVERY_LOOK_MS = 1000;
+export const RECOVERY_POLL_MS = 1000;
 
 /** Hashing a member's whole data takes seconds; etcd allows the request timeout. */
 export const HASH_QUESTION_MS = 10_000;
@@ -44,20 +44,20 @@ export const CHECKPOINT_RECORDS_MIN = 100_000;
  * record at start takes about eight times as long as checkpointing it, so this is the break-even
  * point.
  */
-export const CHECKPOINT_TAIL_PARTS = 8;
+export const CHECKPOINT_RECORDS_FACTOR = 8;
 
 /** Keys from an index checkpoint that are hashed per turn: about a millisecond. */
 export const HASHED_KEYS_PER_TURN = 2000;
 
 /** How often to check whether an index checkpoint is due. */
-export const CHECKPOINT_LOOK_MS = 1000;
+export const CHECKPOINT_POLL_MS = 1000;
 
 /**
- * Index checkpoints use 1/CHECKPOINT_BUSY_PARTS of a core while running, by pausing after each
- * slice, and 1/CHECKPOINT_REST_PARTS overall, by delaying the next one.
+ * Index checkpoints use 1/CHECKPOINT_BUSY_FACTOR of a core while running, by pausing after each
+ * slice, and 1/CHECKPOINT_PAUSE_FACTOR overall, by delaying the next one.
  */
-export const CHECKPOINT_BUSY_PARTS = 25;
-export const CHECKPOINT_REST_PARTS = 50;
+export const CHECKPOINT_BUSY_FACTOR = 25;
+export const CHECKPOINT_PAUSE_FACTOR = 50;
 
 /** With at most this many requests between checks, an index checkpoint runs without pauses. */
 export const IDLE_REQUESTS_MAX = 100;
@@ -74,14 +74,14 @@ export const CHECKPOINT_AT_STOP_WITHIN_MS = 3000;
 export const CHECKPOINT_AT_STOP_MS_MAX = 1200;
 
 /** Minimum interval between index checkpoints, because each one syncs the store. */
-export const CHECKPOINT_REST_MS_MIN = 10_000;
+export const CHECKPOINT_PAUSE_MS_MIN = 10_000;
 
 /**
  * How long the log is retained for a member that was sent a snapshot, and how often to check
  * whether it accepts entries again. etcd: releaseDelayAfterSnapshot.
  */
 export const SNAPSHOT_CATCH_UP_MS = 30_000;
-export const SNAPSHOT_LOOK_MS = 500;
+export const SNAPSHOT_POLL_MS = 500;
 
 /** That time grows with the store, which the member verifies or indexes first: 50 MB a second. */
 export const SNAPSHOT_READ_BYTES_PER_MS = 50_000;
@@ -90,8 +90,8 @@ export const SNAPSHOT_READ_BYTES_PER_MS = 50_000;
 export const HEALTH_INTERVAL_MS = 5000;
 
 /** How often, and how many times, a starting member checks whether its peers are connected. */
-export const ELECTION_LOOK_INTERVAL_MS = 50;
-export const ELECTION_LOOKS_MAX = 100;
+export const ELECTION_POLL_INTERVAL_MS = 50;
+export const ELECTION_POLLS_MAX = 100;
 
 /**
  * Timeout of a new member's request to its peers. It is short, as in etcd, because the members of a
@@ -106,7 +106,7 @@ export const HAND_OVER_POLL_MS = 10;
  * How often the leader checks its learners. It is cheap, and precise enough for durations in
  * seconds.
  */
-export const LEARNER_LOOK_INTERVAL_MS = 500;
+export const LEARNER_POLL_INTERVAL_MS = 500;
 
 /** The amount by which a gRPC message may exceed --max-request-bytes. etcd: grpcOverheadBytes. */
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
@@ -124,7 +124,7 @@ export const V2_EXPIRY_INTERVAL_MS = 500;
 export const PASSWORD_THREADS_MAX = 4;
 
 /** Share of V8's heap that watchers may take: 6 million of them in the default 4 GiB. */
-export const WATCH_HEAP_RATIO = 0.5;
+export const WATCH_HEAP_FRACTION = 0.5;
 
 /**
  * Limits on the number and length of a member's peer URLs, which every membership change and
@@ -134,7 +134,7 @@ export const PEER_URLS_MAX = 64;
 export const PEER_URL_LENGTH_MAX = 1024;
 
 /** How often to check whether the log has overtaken a received snapshot. */
-export const RECEIVED_LOOK_MS = 10_000;
+export const RECEIVED_POLL_MS = 10_000;
 
 /**
  * A member with at most this many records, about 10 MB of index, indexes a snapshot as it arrives.
@@ -143,23 +143,23 @@ export const RECEIVED_LOOK_MS = 10_000;
 export const SMALL_INDEX_RECORDS_MAX = 100_000;
 
 /** The part of a budget that users share. The rest is for root, or for the member itself. */
-export const SHARED_PART: number = 7 / 8;
+export const SHARED_FRACTION: number = 7 / 8;
 
 /** Connections beyond the shares, as a part of the open-file limit: 16 of 1,024. */
-export const ROOT_CONNECTIONS_PART: number = 1 / 64;
+export const ROOT_CONNECTIONS_FRACTION: number = 1 / 64;
 
 /** Time on such a connection for a handshake, a login and root's first call. */
 export const ROOT_LOGIN_MS = 5000;
 
 /** Interval between free-space checks under writes, which fill at most 50 MB meanwhile. */
-export const SPACE_LOOK_MS = 200;
+export const SPACE_POLL_MS = 200;
 
 /** A shorter interval, and the level below which it applies. A reserve may be only 64 MB. */
-export const HURRIED_SPACE_LOOK_MS = 25;
+export const HURRIED_SPACE_POLL_MS = 25;
 export const HURRIED_SPACE_LEVEL = 2.5;
 
 /** Interval between free-space checks without writes, when only other programs fill the disk. */
-export const IDLE_SPACE_LOOK_MS = 1000;
+export const IDLE_SPACE_POLL_MS = 1000;
 
 /** The wait before a failed attempt to free space is repeated, since each one loads the disk. */
 export const SPACE_RETRY_MS = 5000;
@@ -175,4 +175,4 @@ export const CURRENT_HEARTBEATS = 5;
 export const HAND_OVER_SURVEY_MS = 300;
 
 /** Interval between memory checks. Writes grow the indexes by a few megabytes at most meanwhile. */
-export const MEMORY_LOOK_MS = 2000;
+export const MEMORY_POLL_MS = 2000;

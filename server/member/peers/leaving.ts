@@ -1,7 +1,7 @@
 // Delays the stop of a removed member until the others know of its removal.
 
 import { wait } from '../../../lib/process/scheduler.ts';
-import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_LOOK_MS } from '../parts/limits.ts';
+import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_POLL_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 /**
@@ -13,8 +13,8 @@ export async function outlastRemoval(
   { node, host }: Parts<'node' | 'host'>,
   isKnown: () => boolean,
 ): Promise<void> {
-  for (let waitedMs = 0; ; waitedMs += REMOVED_LOOK_MS) {
-    await wait(host.scheduler, REMOVED_LOOK_MS);
+  for (let waitedMs = 0; ; waitedMs += REMOVED_POLL_MS) {
+    await wait(host.scheduler, REMOVED_POLL_MS);
     if (waitedMs >= (node.isLeader ? REMOVED_LEADER_MS_MAX : REMOVED_GRACE_MS)) return;
     // The rejection can arrive before this member has applied the removal that it was asked for.
     if (isKnown() && node.pendingConfChanges === 0) return;

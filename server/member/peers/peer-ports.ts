@@ -21,7 +21,7 @@ import { checkPromotion } from '../parts/call-access.ts';
 import {
   SMALL_INDEX_RECORDS_MAX,
   SNAPSHOT_CATCH_UP_MS,
-  SNAPSHOT_LOOK_MS,
+  SNAPSHOT_POLL_MS,
   SNAPSHOT_READ_BYTES_PER_MS,
 } from '../parts/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
@@ -153,11 +153,11 @@ async function openForSend(
 function releaseOnceFollowed(parts: MemberParts, id: bigint): void {
   const { raft, snapshots, host, storage, config } = parts;
   const readMs = storage.backend.sizeInUseBytes() / SNAPSHOT_READ_BYTES_PER_MS;
-  const roundMsMax = 2 * Math.max(config.electionTimeoutMs, SNAPSHOT_LOOK_MS);
+  const roundMsMax = 2 * Math.max(config.electionTimeoutMs, SNAPSHOT_POLL_MS);
   let round = { index: raft.committed, startMs: host.clock.monotonicMs() };
   let endMs = 0;
   let lastMatch = -1;
-  const cancel = host.scheduler.every(SNAPSHOT_LOOK_MS, () => {
+  const cancel = host.scheduler.every(SNAPSHOT_POLL_MS, () => {
     const nowMs = host.clock.monotonicMs();
     const { state, match = 0 } = raft.status().members.find((member) => member.id === id) ?? {};
     if (match > lastMatch) endMs = nowMs + SNAPSHOT_CATCH_UP_MS + readMs;

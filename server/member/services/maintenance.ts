@@ -15,7 +15,7 @@ import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';
 import { hashStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { SnapshotBytes } from '../../storage/snapshot-export.ts';
-import { SPACE_LOOK_MS } from '../parts/limits.ts';
+import { SPACE_POLL_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 type Member = Parts<
@@ -103,7 +103,7 @@ function defragment(
   const isDone = compacted.then(async () => {
     // etcd: a defragmentation waits for every running snapshot.
     if (await exports.blocksRewrite?.()) logger.info('defragmentation waits for a snapshot');
-    while (await exports.blocksRewrite?.()) await wait(PROCESS_SCHEDULER, SPACE_LOOK_MS);
+    while (await exports.blocksRewrite?.()) await wait(PROCESS_SCHEDULER, SPACE_POLL_MS);
     await storage.backend.defragment();
   });
   settle(isDone, (error) => {

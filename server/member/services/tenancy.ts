@@ -19,7 +19,7 @@ import { registerTenantMetrics } from '../../rpc/tenants/tenant-metrics.ts';
 import { TenantReports } from '../../rpc/tenants/tenant-reports.ts';
 import { WatchShare } from '../../rpc/tenants/watch-share.ts';
 import type { WatchServiceDeps } from '../../rpc/watch-service.ts';
-import { GRPC_OVERHEAD_BYTES, SHARED_PART, WATCH_HEAP_RATIO } from '../parts/limits.ts';
+import { GRPC_OVERHEAD_BYTES, SHARED_FRACTION, WATCH_HEAP_FRACTION } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
@@ -53,8 +53,10 @@ export function createTenancy(member: Member, memory: () => ClientMemory, logger
   const reports = new TenantReports(auth, settings, admission.users);
   registerTenantMetrics(registry, reports);
   const budgets = {
-    memory: new FairShare(SHARED_PART * WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit),
-    longKeys: new FairShare(SHARED_PART * LONG_WATCHED_BYTES_MAX),
+    memory: new FairShare(
+      SHARED_FRACTION * WATCH_HEAP_FRACTION * getHeapStatistics().heap_size_limit,
+    ),
+    longKeys: new FairShare(SHARED_FRACTION * LONG_WATCHED_BYTES_MAX),
     watcherBytes: WATCHER_BYTES,
     shortKeyBytesMax: SHORT_WATCHED_BYTES_MAX,
   };

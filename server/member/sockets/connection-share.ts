@@ -7,7 +7,7 @@ import { FairShare } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import { printAddress } from '../../listen/listen-url.ts';
-import { ROOT_CONNECTIONS_PART, ROOT_LOGIN_MS, SHARED_PART } from '../parts/limits.ts';
+import { ROOT_CONNECTIONS_FRACTION, ROOT_LOGIN_MS, SHARED_FRACTION } from '../parts/limits.ts';
 
 export interface ConnectionShareDeps {
   readonly auth: { readonly isEnabled: boolean };
@@ -26,7 +26,7 @@ export class ConnectionShare {
 
   constructor(deps: ConnectionShareDeps) {
     this.#deps = deps;
-    this.#share = new FairShare(SHARED_PART * deps.filesMax);
+    this.#share = new FairShare(SHARED_FRACTION * deps.filesMax);
   }
 
   readonly accept = (socket: Socket): void => {
@@ -56,7 +56,7 @@ export class ConnectionShare {
       this.#forget(socket);
     });
     const [oldest = socket] = this.#unproven.keys();
-    if (this.#reserve.size > ROOT_CONNECTIONS_PART * filesMax) this.#refuse(oldest);
+    if (this.#reserve.size > ROOT_CONNECTIONS_FRACTION * filesMax) this.#refuse(oldest);
   }
 
   #forget(socket: Socket): void {

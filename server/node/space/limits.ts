@@ -16,13 +16,13 @@ export const DISK_LAST_LEVEL: number = 1 / 8;
 export const BACKLOG_BYTES_MIN = 4096;
 
 /** NOSPACE clears below this share of the quota, so that the next few writes do not raise it. */
-export const QUOTA_CLEARED_SHARE = 0.95;
+export const QUOTA_CLEARED_FRACTION = 0.95;
 
 /** The least gain, as a fraction of the reserve, that justifies ending a transfer or a rewrite. */
-export const WORTHWHILE_RESERVE_PART: number = 1 / 8;
+export const WORTHWHILE_RESERVE_FRACTION: number = 1 / 8;
 
 /** The least gain that justifies a rewrite which ends a shortage. */
-export const SHORT_GARBAGE_PART: number = 1 / 64;
+export const SHORT_GARBAGE_FRACTION: number = 1 / 64;
 
 /** The gain, as a fraction of the free space, at which a rewrite starts while it still fits. */
 export const GAINED_FREE_FRACTION: number = 1 / 2;
@@ -38,4 +38,4 @@ export const PACED_BYTES_MIN = 1024;
 
 /** The longest delay of a write, which is well within the timeouts of clients. */
 export const PACED_WAIT_MS = 1000;
-export const PACED_LOOK_MS = 50;
+export const PACED_POLL_MS = 50;

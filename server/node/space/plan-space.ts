@@ -13,9 +13,9 @@ import {
   GAINED_FREE_FRACTION,
   KEPT_LOG_BYTES_MAX,
   KEPT_LOG_QUOTA_FRACTION,
-  QUOTA_CLEARED_SHARE,
-  SHORT_GARBAGE_PART,
-  WORTHWHILE_RESERVE_PART,
+  QUOTA_CLEARED_FRACTION,
+  SHORT_GARBAGE_FRACTION,
+  WORTHWHILE_RESERVE_FRACTION,
 } from './limits.ts';
 
 export interface DiskRoom {
@@ -180,7 +180,7 @@ function filesToDrop(facts: SpaceFacts): Spare[] {
   return (['log', 'aside', 'held', 'archive'] as const).filter((spare) => {
     const disk = spare === 'log' || spare === 'archive' ? disks.log : disks.store;
     const freed = freedBytes.get(disk) ?? 0;
-    const leastBytes = spare === 'log' ? 1 : WORTHWHILE_RESERVE_PART * disk.reserveBytes;
+    const leastBytes = spare === 'log' ? 1 : WORTHWHILE_RESERVE_FRACTION * disk.reserveBytes;
     if (spareBytes[spare] < leastBytes) return false;
     freedBytes.set(disk, freed + spareBytes[spare]);
     return diskLevel(disk, freed) < (levels[spare] ?? DISK_TIGHT_LEVEL);
@@ -193,8 +193,8 @@ function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
   const { store } = facts.disks;
   const { freeBytes, reserveBytes } = store;
   if (facts.isSending || spareRoomBytes(store) >= 0) return false;
-  if (garbageBytes < SHORT_GARBAGE_PART * reserveBytes) return false;
-  const costBytes = Math.max(inUseBytes, WORTHWHILE_RESERVE_PART * reserveBytes);
+  if (garbageBytes < SHORT_GARBAGE_FRACTION * reserveBytes) return false;
+  const costBytes = Math.max(inUseBytes, WORTHWHILE_RESERVE_FRACTION * reserveBytes);
   const isInProportion = garbageBytes >= Math.min(costBytes, GAINED_FREE_FRACTION * freeBytes);
   const missingBytes = roomLevel(facts) * reserveBytes - freeBytes - droppedBytes;
   const endsShortage = isGuarded && missingBytes > 0 && garbageBytes >= missingBytes;
@@ -206,7 +206,7 @@ function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
 
 function clearStep(facts: SpaceFacts, mayClearOwn: boolean): AlarmStep {
   const { alarmedIds, localId, quotaBytes, peers, role } = facts;
-  if (quotaBytes >= 0 && facts.inUseBytes > QUOTA_CLEARED_SHARE * quotaBytes) return undefined;
+  if (quotaBytes >= 0 && facts.inUseBytes > QUOTA_CLEARED_FRACTION * quotaBytes) return undefined;
   // A member that is down cannot clear its alarm. It raises another if it returns without room.
   const isGone = (id: bigint): boolean =>
     ['absent', 'out'].includes(peers.find((peer) => peer.id === id)?.state ?? 'absent');

@@ -12,7 +12,7 @@ import { readFailureOf } from '../../../lib/base/errors.ts';
 import { FairQueue } from '../../../lib/base/fair-queue.ts';
 import {
   MEDIUM_RESPONSE_BYTES,
-  RESERVE_RATIO,
+  RESERVE_FACTOR,
   STEP_BYTES,
   STORE_READ_BYTES,
 } from '../../../lib/base/limits.ts';
@@ -117,7 +117,7 @@ export class MessageFeed implements Holder {
     const room = this.#room;
     const { heldBytes, limitBytes } = room.pool;
     const roomBytes = Math.min(this.#leftBytes, STEP_BYTES + STORE_READ_BYTES);
-    const isUsedUp = heldBytes - room.sizeBytes >= RESERVE_RATIO * limitBytes;
+    const isUsedUp = heldBytes - room.sizeBytes >= RESERVE_FACTOR * limitBytes;
     if (isUsedUp && room.sizeBytes < roomBytes) room.resize(0);
     return room.sizeBytes > 0 || room.take(roomBytes, this.#onRoom, STEP_BYTES);
   }

@@ -137,8 +137,8 @@ export const HELD_FILES_MAX = 128;
 export const FINISHED_TABLE_MS = 10_000;
 
 /** Scan for new and deleted files after this much time or this many written bytes. */
-export const RELEASE_LOOK_MS = 1000;
-export const RELEASE_LOOK_BYTES: number = 16 * 1024 * 1024;
+export const RELEASE_POLL_MS = 1000;
+export const RELEASE_POLL_BYTES: number = 16 * 1024 * 1024;
 
 /** Interval between checks of a growing table's size. */
 export const WRITEBACK_POLL_MS = 3;
@@ -173,7 +173,7 @@ export const ASIDE_COUNT_MAX = 3;
 export const READ_BLOCKS_MAX = 32;
 
 /** Adjacent records of a list are not copied if they fill this part of their block, or more. */
-export const DENSE_USED_PART = 8;
+export const DENSE_BLOCK_FACTOR = 8;
 
 /** The most memory for blocks kept for lists, unless the ceiling of loaded values is lower. */
 export const KEPT_BLOCKS_BYTES_MAX: number = 128 * 1024 * 1024;
@@ -182,7 +182,7 @@ export const KEPT_BLOCKS_BYTES_MAX: number = 128 * 1024 * 1024;
 export const KEPT_BLOCK_MS = 2000;
 
 /** Old blocks are freed at this interval, for about a millisecond. */
-export const KEPT_BLOCK_LOOK_MS = 50;
+export const KEPT_BLOCK_POLL_MS = 50;
 export const EXPIRED_BLOCKS_MAX = 512;
 
 /** Blocks that are freed together: one call costs as much as a read. */
@@ -292,7 +292,7 @@ export const STALE_WAIT_MS = 2000;
  * its first level has, and on a small disk a quarter of the largest reserve.
  */
 export const STEP_FLUSHES = 4;
-export const STEP_DISK_PART: number = 1 / 16;
+export const STEP_DISK_FRACTION: number = 1 / 16;
 
 /** The most tables that one compaction reads where its steps cannot be limited. */
 export const COMPACTED_TABLES_MAX = 25;
@@ -301,7 +301,7 @@ export const COMPACTED_TABLES_MAX = 25;
  * The least garbage assumed in newly opened files, as a fraction of their size. The size in use
  * overstates small records, so comparing the two sizes can miss garbage.
  */
-export const UNKNOWN_GARBAGE_PART: number = 1 / 16;
+export const UNKNOWN_GARBAGE_FRACTION: number = 1 / 16;
 
 /** Turns in which the files of a store are captured, unless a flush or a compaction ends in it. */
 export const LINK_TRIES = 20;
@@ -310,4 +310,4 @@ export const LINK_TRIES = 20;
 export const ELF_NOTES_BYTES = 4096;
 
 /** A compaction that has no work under way for this long may be waiting for a lost flush. */
-export const LOST_FLUSH_LOOK_MS = 250;
+export const LOST_FLUSH_POLL_MS = 250;

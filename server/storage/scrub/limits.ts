@@ -13,16 +13,16 @@ export const SCRUB_AHEAD_BYTES: number = 3 * 1024 * 1024;
 export const TABLE_TAIL_BYTES: number = 1024 * 1024;
 
 /** A scheduled scrub rests this many times as long as it works, and so takes 2 % of one core. */
-export const SCRUB_REST_PARTS = 49;
+export const SCRUB_PAUSE_FACTOR = 49;
 
 /** The same for the corruption check, whose result the leader waits for. */
-export const CHECK_REST_PARTS = 3;
+export const CHECK_PAUSE_FACTOR = 3;
 
 /** Caps the pause, so that a step delayed by other work does not stall a pass for minutes. */
-export const SCRUB_REST_MS_MAX = 5000;
+export const SCRUB_PAUSE_MS_MAX = 5000;
 
 /** How often the scrubber looks for new tables and for a pass that is due. */
-export const SCRUB_LOOK_MS = 1000;
+export const SCRUB_POLL_MS = 1000;
 
 /**
  * Minimum delay before a pass after a start, while the member catches up, or after a failed pass.

@@ -6,15 +6,15 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Scheduler, wait } from '../../../lib/process/scheduler.ts';
 import type { ScrubFinding } from '../../../lib/proto/gen/disk.ts';
-import { SECOND_LOOK_MS } from '../../repair/limits.ts';
+import { RECHECK_PAUSE_MS } from '../../repair/limits.ts';
 import type { ScrubRecord } from '../disk-records.ts';
 import { codeOf, damageOf, StoreFatalError } from '../rocks/errors.ts';
 import {
-  CHECK_REST_PARTS,
+  CHECK_PAUSE_FACTOR,
   SCRUB_DELAY_MS,
-  SCRUB_LOOK_MS,
-  SCRUB_REST_MS_MAX,
-  SCRUB_REST_PARTS,
+  SCRUB_PAUSE_FACTOR,
+  SCRUB_PAUSE_MS_MAX,
+  SCRUB_POLL_MS,
   SCRUB_SAVE_MS,
 } from './limits.ts';
 import type { FileCheck, Pause, ScrubbedStore } from './scrubbed-store.ts';
@@ -89,7 +89,7 @@ export class Scrubber {
   }
 
   /** Reads all records. Damage is reported like any other, and is known when this resolves. */
-  checkRecords(restParts: number = CHECK_REST_PARTS): Promise<void> {
+  checkRecords(restParts: number = CHECK_PAUSE_FACTOR): Promise<void> {
     this.#checking ??= this.#judgeRecords({ from: START, pause: this.#pacer(restParts) })
       .catch((error: unknown) => this.#warn(error))
       .finally(() => {
@@ -105,10 +105,10 @@ export class Scrubber {
 
   async #watchTables(): Promise<void> {
     // The first round does not rest: RocksDB has just verified these bytes, and they are cached.
-    for (let restParts = 0; ; restParts = CHECK_REST_PARTS) {
+    for (let restParts = 0; ; restParts = CHECK_PAUSE_FACTOR) {
       // The generation may be replaced meanwhile.
       await this.#deps.store.noteTables(this.#pacer(restParts)).catch(() => undefined);
-      await this.#sleep(SCRUB_LOOK_MS);
+      await this.#sleep(SCRUB_POLL_MS);
     }
   }
 
@@ -119,7 +119,7 @@ export class Scrubber {
       await this.#sleep(Math.min(intervalMs, SCRUB_DELAY_MS));
       // The wall clock may have been set back.
       while (from.part === '' && Math.abs(clock.wallMs() - this.#completedMs) < intervalMs) {
-        await this.#sleep(SCRUB_LOOK_MS);
+        await this.#sleep(SCRUB_POLL_MS);
       }
       if (from.part !== '')
         logger.info('resuming the scrub', { part: from.part, position: from.position });
@@ -129,7 +129,7 @@ export class Scrubber {
         savedMs = clock.monotonicMs();
         this.#save(place);
       };
-      const pass = { from, pause: this.#pacer(SCRUB_REST_PARTS), onProgress };
+      const pass = { from, pause: this.#pacer(SCRUB_PAUSE_FACTOR), onProgress };
       await this.#run(pass).catch((error: unknown) => this.#warn(error));
     }
   }
@@ -179,7 +179,7 @@ export class Scrubber {
       if (findings.length === 0) onProgress?.({ part: 'files', position: check.path });
       if ((await problemOf(check, pause)) === undefined) continue;
       // A rewrite costs a defragmentation or a snapshot, too much for a read error that passes.
-      await this.#sleep(SECOND_LOOK_MS);
+      await this.#sleep(RECHECK_PAUSE_MS);
       const problem = await problemOf(check, pause);
       if (problem === undefined) continue;
       const damage = `${check.path}: ${problem}`;
@@ -209,7 +209,7 @@ export class Scrubber {
     const { clock } = this.#deps;
     let sinceMs = clock.monotonicMs();
     return async () => {
-      await this.#sleep(Math.min(restParts * (clock.monotonicMs() - sinceMs), SCRUB_REST_MS_MAX));
+      await this.#sleep(Math.min(restParts * (clock.monotonicMs() - sinceMs), SCRUB_PAUSE_MS_MAX));
       sinceMs = clock.monotonicMs();
     };
   }

@@ -83,7 +83,7 @@ async function everyPodHas(stage: Stage, arg: string): Promise<void> {
 }
 
 /** Looks, ten a second: longer than the operator takes from asking who leads to acting on it. */
-const LED_LOOKS = 20;
+const LED_POLLS = 20;
 
 interface Roll {
   /** In which Pods were made again. */
@@ -97,7 +97,7 @@ async function rolled(stage: Stage, names: readonly string[]): Promise<Roll> {
   const uids = new Map(names.map((name) => [name, stage.pod(name)?.uid]));
   const stopped = new Set<string>();
   const [order, leaders]: [string[], string[]] = [[], []];
-  const lately = new Array<string | undefined>(LED_LOOKS).fill(stage.leader());
+  const lately = new Array<string | undefined>(LED_POLLS).fill(stage.leader());
   await stage.within(120_000, 'all Pods are others', () => {
     for (const name of names) {
       const pod = stage.pod(name);

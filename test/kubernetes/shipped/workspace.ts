@@ -20,7 +20,7 @@ export const API_VERSION = 'etcd-ts.io/v1alpha1';
 export const STEP_MS = 240_000;
 
 /** The API server shares these processors. */
-const LOOK_MS = 400;
+const POLL_MS = 400;
 
 export interface Rig {
   readonly kube: Kube;
@@ -126,7 +126,7 @@ export class Workspace {
       const status = recordAt(await this.rig.kube.get(this.path('EtcdCluster', cluster)), 'status');
       const found = listAt(status, 'conditions').find((each) => each['type'] === type);
       if (found?.['reason'] === reason) return String(found['message']);
-      await pause(LOOK_MS);
+      await pause(POLL_MS);
       throw new Error(`${found?.['reason']}: ${found?.['message']}`);
     };
     return await until(`${type} of ${cluster} is ${reason}`, look, STEP_MS / 2);
@@ -183,7 +183,7 @@ export class Workspace {
         const isCurrent =
           found?.['observedGeneration'] === recordAt(object, 'metadata')['generation'];
         if (found?.['status'] === 'True' && isCurrent) return recordAt(object, 'status');
-        await pause(LOOK_MS);
+        await pause(POLL_MS);
         throw new Error(
           conditions
             .map(({ type, status, reason, message }) => `${type}=${status} ${reason} ${message}`)

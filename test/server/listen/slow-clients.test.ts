@@ -15,7 +15,7 @@ vi.mock('../../../server/listen/limits.ts', async (original) => ({
   ...(await original<object>()),
   TLS_HANDSHAKE_TIMEOUT_MS: 200,
   HTTP1_HEADERS_TIMEOUT_MS: 200,
-  HTTP1_LOOK_INTERVAL_MS: 20,
+  HTTP1_POLL_INTERVAL_MS: 20,
 }));
 
 const TLS = { certFile: join(FIXTURES, 'server.crt'), keyFile: join(FIXTURES, 'server.key') };

@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
-import { COPIED_STORE_BYTES_MAX, UNKNOWN_GARBAGE_PART } from '../limits.ts';
+import { COPIED_STORE_BYTES_MAX, UNKNOWN_GARBAGE_FRACTION } from '../limits.ts';
 import type { Generation } from './generation.ts';
 import { canCompact } from './native-compaction.ts';
 import { checkRoom, neededBytes, reclaim } from './reclaim.ts';
@@ -61,7 +61,7 @@ export class Garbage {
     const storedBytes = this.#store.liveGeneration.state.storedBytes();
     const surplusBytes = storedBytes - this.#store.sizeInUseBytes();
     this.#removedBytes = this.#deletedBytes;
-    this.add(Math.max(surplusBytes, Math.ceil(UNKNOWN_GARBAGE_PART * storedBytes)));
+    this.add(Math.max(surplusBytes, Math.ceil(UNKNOWN_GARBAGE_FRACTION * storedBytes)));
   }
 
   /** Runs a rewrite, and then counts all earlier deletions as removed. */

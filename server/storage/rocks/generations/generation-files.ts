@@ -8,7 +8,7 @@ import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { syncFile } from '../../../../lib/process/durable-files.ts';
 import { StoreFatalError } from '../errors.ts';
-import { RELEASE_LOOK_BYTES } from '../limits.ts';
+import { RELEASE_POLL_BYTES } from '../limits.ts';
 import { LogWriteback } from '../writeback/log-writeback.ts';
 import { SpaceRelease } from '../writeback/space-release.ts';
 import { TableWriteback } from '../writeback/table-writeback.ts';
@@ -40,7 +40,7 @@ export class GenerationFiles {
     this.logs.wrote(putBytes);
     this.#bytesSincePoll += putBytes;
     // A small disk needs its space back at once, and has small files.
-    if (this.#bytesSincePoll < RELEASE_LOOK_BYTES || this.#flushBytes < FLUSH_BYTES_MAX) return;
+    if (this.#bytesSincePoll < RELEASE_POLL_BYTES || this.#flushBytes < FLUSH_BYTES_MAX) return;
     this.#bytesSincePoll = 0;
     this.#space ??= new SpaceRelease(this.#path, this.#isTableInUse);
     void this.#space.look();

@@ -4,7 +4,7 @@
 import { promisify } from 'node:util';
 import native, { type Columns, type External } from '@nxtedition/rocksdb/binding.js';
 import { clearInterval, setInterval } from '../../../../lib/process/real-timers.ts';
-import { LOST_FLUSH_LOOK_MS } from '../limits.ts';
+import { LOST_FLUSH_POLL_MS } from '../limits.ts';
 import {
   type ColumnCalls,
   canCallPrebuilt,
@@ -44,7 +44,7 @@ export async function compactRange(
     const timer = setInterval(() => {
       // An error also ends the compaction, which reports it.
       if (isIdle()) asking = asking.then(() => column.flush()).catch(() => undefined);
-    }, LOST_FLUSH_LOOK_MS);
+    }, LOST_FLUSH_POLL_MS);
     await column.compact(isWhole, canceled).finally(() => {
       clearInterval(timer);
       return asking;

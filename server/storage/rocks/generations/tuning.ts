@@ -19,7 +19,7 @@ import {
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
   SMALL_DISK_BYTES_MAX,
-  STEP_DISK_PART,
+  STEP_DISK_FRACTION,
   STEP_FLUSHES,
 } from '../limits.ts';
 
@@ -64,7 +64,7 @@ export function openOptionsOf(flushBytes: number, isCompressed: boolean): OpenOp
 
 /** The most input of one compaction step on this disk; see STEP_FLUSHES. */
 export function stepBytesOn(directory: string, flushBytes: number): number {
-  const fittingBytes = Math.floor(STEP_DISK_PART * diskBytesOf(path.resolve(directory)));
+  const fittingBytes = Math.floor(STEP_DISK_FRACTION * diskBytesOf(path.resolve(directory)));
   return Math.min(STEP_FLUSHES * flushBytes, fittingBytes || Infinity);
 }
 

@@ -13,7 +13,7 @@ import { StoreFatalError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
 import {
-  DENSE_USED_PART,
+  DENSE_BLOCK_FACTOR,
   FREED_BLOCKS_MIN,
   KEPT_BLOCKS_BYTES_MAX,
   READ_BLOCKS_MAX,
@@ -70,15 +70,15 @@ function takeValues(kept: KeptBlock, places: readonly number[], request: ManyReq
   }
   kept.leftCount -= places.length;
   // A cached view would keep the unused rest of the block in memory.
-  if ((isRun ? DENSE_USED_PART : 2) * usedBytes >= block.payloadBytes) kept.isShared = true;
+  if ((isRun ? DENSE_BLOCK_FACTOR : 2) * usedBytes >= block.payloadBytes) kept.isShared = true;
   else for (const place of places) request.copied.push(place);
   return kept;
 }
 
 /** A few copies share a buffer, since an allocation costs more than copying a few kilobytes. */
 function copyValues({ values, copied }: ManyRequest): void {
-  for (let first = 0; first < copied.length; first += DENSE_USED_PART) {
-    const places = copied.slice(first, first + DENSE_USED_PART);
+  for (let first = 0; first < copied.length; first += DENSE_BLOCK_FACTOR) {
+    const places = copied.slice(first, first + DENSE_BLOCK_FACTOR);
     const sizeBytes = places.reduce((sum, place) => sum + (values[place]?.length ?? 0), 0);
     const { buffer } = Buffer.allocUnsafeSlow(sizeBytes);
     noteBuffers(sizeBytes);

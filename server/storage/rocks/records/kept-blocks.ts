@@ -4,7 +4,7 @@
 import { assert } from '../../../../lib/base/assert.ts';
 import { clearInterval, setInterval } from '../../../../lib/process/real-timers.ts';
 import { type Block, type BlockEntry, spans } from '../../blocks/block.ts';
-import { EXPIRED_BLOCKS_MAX, KEPT_BLOCK_LOOK_MS, KEPT_BLOCK_MS } from '../limits.ts';
+import { EXPIRED_BLOCKS_MAX, KEPT_BLOCK_MS, KEPT_BLOCK_POLL_MS } from '../limits.ts';
 
 export interface KeptBlock {
   readonly entry: BlockEntry;
@@ -52,7 +52,7 @@ export class KeptBlocks {
     }
     if (this.#sizeBytes > this.#bytesMax) this.#dropWhile(() => this.#sizeBytes > this.#bytesMax);
     if (this.#sizeBytes > 0) {
-      this.#timer ??= setInterval(() => this.expire(performance.now()), KEPT_BLOCK_LOOK_MS).unref();
+      this.#timer ??= setInterval(() => this.expire(performance.now()), KEPT_BLOCK_POLL_MS).unref();
     }
   }
 

@@ -10,9 +10,9 @@ import {
   FINISHED_TABLE_MS,
   HELD_FILE_BYTES_MIN,
   HELD_FILES_MAX,
-  RELEASE_LOOK_MS,
   RELEASE_PAUSE_MS,
   RELEASE_PIECE_BYTES,
+  RELEASE_POLL_MS,
   WAITING_FILES_MAX,
 } from '../limits.ts';
 
@@ -34,7 +34,7 @@ export class SpaceRelease {
   constructor(directory: string, isInUse: (name: string) => boolean) {
     this.#directory = directory;
     this.#isInUse = isInUse;
-    this.#timer = setInterval(() => void this.look(), RELEASE_LOOK_MS).unref();
+    this.#timer = setInterval(() => void this.look(), RELEASE_POLL_MS).unref();
   }
 
   /** Opens new files, and begins to release deleted ones. */

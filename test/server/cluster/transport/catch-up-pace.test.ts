@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { CatchUpPace } from '../../../../server/cluster/transport/catch-up-pace.ts';
 import {
   CATCH_UP_FILL_MS_MAX,
-  CATCH_UP_REST_MS_MAX,
-  CATCH_UP_RESTS_MS_MAX,
+  CATCH_UP_PAUSE_MS_MAX,
+  CATCH_UP_PAUSES_MS_MAX,
   CATCH_UP_SLICE_BYTES,
 } from '../../../../server/cluster/transport/limits.ts';
 
@@ -52,10 +52,10 @@ describe('CatchUpPace', () => {
     while (pace.took(2 * HALF, index, nowMs)) {
       nowMs += 1000;
       const restMs = pace.settled(index, nowMs) ?? expect.unreachable();
-      expect(restMs).toBe(CATCH_UP_REST_MS_MAX);
+      expect(restMs).toBe(CATCH_UP_PAUSE_MS_MAX);
       restedMs += restMs;
       index++;
     }
-    expect(restedMs).toBe(CATCH_UP_RESTS_MS_MAX);
+    expect(restedMs).toBe(CATCH_UP_PAUSES_MS_MAX);
   });
 });
