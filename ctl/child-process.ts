@@ -7,7 +7,7 @@ export type ChildEnd =
 
 /**
  * Runs a command with our output and extra variables. It gets no stdin, which we may be reading.
- * One that `standsIn` for this process does get stdin, and also our SIGINT and SIGTERM.
+ * With `standsIn`, the command replaces this process: it gets stdin, SIGINT and SIGTERM.
  */
 export async function runChild(
   command: readonly string[],

@@ -15,8 +15,8 @@ export async function checkRoom(directory: string, bytes: number): Promise<void>
 }
 
 /**
- * Passes on what is being unpacked into a directory, whose size shows only at its end. Throws
- * ExitError as soon as `ratio` times that size would not fit.
+ * Passes on a stream that is being unpacked into a directory, and whose size is known only at its
+ * end. Throws ExitError as soon as `ratio` times that size would not fit.
  */
 export async function* withinRoom(
   directory: string,

@@ -129,7 +129,10 @@ async function refusesClients(client: EtcdClient, endpoint: string): Promise<boo
   return (await ask.then(() => '', errorText)).includes(OUT_OF_SERVICE);
 }
 
-/** A member that the cluster needs does not refuse clients. /health tells without a login. */
+/**
+ * Reads a member's disk problem from /health, which needs no login. A member that the cluster needs
+ * keeps serving clients despite the problem.
+ */
 async function diskProblemAt(
   endpoint: string,
   { tls }: ClientSettings,

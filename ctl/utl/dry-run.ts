@@ -95,7 +95,7 @@ async function checkFirstStart(config: ServerConfig): Promise<void> {
   if (srvDomain === '' && endpoints.length === 0) await verifiedCluster(config);
 }
 
-/** Another user than the member's cannot look. */
+/** False only if the log is known to be missing. Other users than the member's cannot check. */
 function mayHaveLog(wal: string): boolean {
   try {
     statSync(wal);

@@ -77,7 +77,7 @@ export function checkDirectories({ dataDir, walDir }: ServerConfig): void {
   }
 }
 
-/** Otherwise the member may run as another user, with other permissions. */
+/** True if this user owns the directory. If not, the member may run with other permissions. */
 function isOwn(dataDir: string): boolean {
   return existsSync(dataDir) && statSync(dataDir).uid === process.getuid?.();
 }

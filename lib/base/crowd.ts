@@ -6,7 +6,7 @@ import { CROWD_CLIENTS_MIN, CROWD_DELAY_FACTOR, CROWD_TICKS_MAX } from './limits
 
 /** The last time that a client caught up with its pace. */
 interface Recovery {
-  /** For how long the client had been behind. */
+  /** The number of ticks for which the client had been behind. */
   readonly delayTicks: number;
   ageTicks: number;
 }

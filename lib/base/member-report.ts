@@ -1,4 +1,4 @@
-// What a member tells its peers, their consoles and the operator about its own state.
+// The report in which a member publishes its state to peers, their consoles and the operator.
 
 export const ARCHIVE_PROBLEMS = [
   'denied',
@@ -57,7 +57,7 @@ export interface FitnessSigns {
   readonly isDiskNearlyFull?: boolean | undefined;
 }
 
-/** The published fitness, or else what the other signs show. A member that says nothing is fit. */
+/** The published fitness, or else one derived from the other signs. The default is fit. */
 export function fitnessOf(signs: FitnessSigns): Fitness {
   const published = FITNESS_ORDER.find((fitness) => fitness === signs.fitness);
   if (published !== undefined) return published;

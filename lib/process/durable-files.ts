@@ -10,7 +10,7 @@ import { hasCode } from './files.ts';
 
 type Content = string | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
-/** Only the owner may read what clients stored. */
+/** Files hold clients' data, so only their owner may read them. */
 const FILE_MODE = 0o600;
 
 /**
@@ -136,7 +136,7 @@ export function replaceFileSync(file: string, content: string, mode?: number): v
   moveSync(temporary, file);
 }
 
-/** Removes a file or a whole directory, if it is there. Plain `rm` does for what may come back. */
+/** Durably removes a file or directory, if it exists. Use `rm` if it may reappear after a crash. */
 export async function remove(path: string): Promise<void> {
   await rm(path, { recursive: true, force: true });
   await syncDirectory(dirname(path)).catch(ignoreMissing);

@@ -34,7 +34,7 @@ export class TrimPace {
   }
 
   /** The time in which the process cannot grow far beyond the size for a trim. */
-  restMs(sizeBytes: number): number {
+  pauseMs(sizeBytes: number): number {
     const roomBytes = TIGHT_MEMORY_FRACTION * this.#limitBytes - sizeBytes;
     return Math.min(Math.max(TRIM_POLL_MS_MIN, roomBytes / GROWTH_BYTES_PER_MS), TRIM_POLL_MS_MAX);
   }
@@ -42,16 +42,16 @@ export class TrimPace {
 
 export function returnFreedMemory(limitBytes: number): void {
   const pace = new TrimPace(limitBytes);
-  const look = (): void => {
+  const poll = (): void => {
     const sizeBytes = residentBytes();
-    if (!pace.isDue(sizeBytes)) setTimeout(look, pace.restMs(sizeBytes)).unref();
+    if (!pace.isDue(sizeBytes)) setTimeout(poll, pace.pauseMs(sizeBytes)).unref();
     else {
       try {
-        cLibrary().trimLater(look);
+        cLibrary().trimLater(poll);
       } catch {
         // Another allocator, or koffi is not installed.
       }
     }
   };
-  look();
+  poll();
 }

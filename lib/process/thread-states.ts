@@ -4,8 +4,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 
 /**
- * True if the main thread computes, or waits for a processor, itself or through another thread. It
- * may wait for V8's threads, for example. False if it waits for a device, and except on Linux.
+ * True if another thread of this process is running or runnable, and the main thread is not waiting
+ * for a device. The main thread may be waiting for V8's threads, for example. False outside Linux.
  */
 export function isShortOfProcessor(): boolean {
   try {

@@ -1,5 +1,5 @@
-// Limits what the kernel keeps for a peer that does not read (TCP_NOTSENT_LOWAT), which Node cannot
-// set. Unlike a smaller send buffer, it leaves the bytes in flight to a distant peer alone.
+// Sets TCP_NOTSENT_LOWAT, which Node cannot. It limits the unsent bytes that the kernel keeps for a
+// peer that does not read. Unlike a smaller send buffer, it does not limit the bytes in flight.
 
 import type { Server } from 'node:net';
 import { cLibrary } from './c-library.ts';

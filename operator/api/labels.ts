@@ -71,7 +71,7 @@ export const ANNOTATION_AUTHORITIES = 'etcd-ts.io/authorities';
 
 /** On Pods of a cluster with status.endRevokedStreams, which a restore of objects loses. */
 export const ANNOTATION_END_REVOKED_STREAMS = 'etcd-ts.io/end-revoked-streams';
-/** The same for status.defaultQuotaMode. Also on claims, and on a rolled-back EtcdCluster. */
+/** A copy of status.defaultQuotaMode. It is also set on claims and on a rolled-back EtcdCluster. */
 export const ANNOTATION_QUOTA_MODE = 'etcd-ts.io/default-quota-mode';
 /** Updated when a Pod's Secrets change, which makes the kubelet resync the Pod immediately. */
 export const ANNOTATION_FILES = 'etcd-ts.io/files';

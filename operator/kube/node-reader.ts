@@ -44,7 +44,7 @@ export class NodeReader {
     signal: AbortSignal,
   ): Promise<Nodes> {
     const within = AbortSignal.any([signal, AbortSignal.timeout(NODE_DEADLINE_MS)]);
-    const isAtRest =
+    const isConverged =
       cluster.status?.observedGeneration === cluster.metadata.generation &&
       findCondition(cluster.status?.conditions, 'Progressing')?.reason === 'Converged' &&
       pods.every(({ status }) => status?.ready);
@@ -55,7 +55,7 @@ export class NodeReader {
     const found = new Map<string, ObservedNode>();
     await Promise.all(
       [...names].map(async (name) => {
-        const node = await this.#look(name, !isAtRest, within);
+        const node = await this.#look(name, !isConverged, within);
         if (node !== undefined) found.set(name, node);
       }),
     );

@@ -33,7 +33,7 @@ export type ObservedSecret =
       readonly trusted: readonly string[];
       /** Fingerprints of the CAs dropped last, which an abort can restore. */
       readonly former: readonly string[];
-      /** Its keys that hold a revocation list in PEM. */
+      /** The Secret's keys that hold a revocation list in PEM. */
       readonly pemLists?: readonly string[];
       /** The ANNOTATION_ROTATE_CA value that requested this CA. */
       readonly request?: string;

@@ -20,7 +20,7 @@ export interface KeptSegment extends Omit<Segment, 'bytes'> {
   readonly digests: readonly Digest[];
   /** `last` for an encrypted archive. */
   readonly publicLast: EntryMark;
-  /** Of the last command before the segment. */
+  /** The checksums of the last command before the segment. */
   readonly commandCrcsBefore: Crcs;
 }
 

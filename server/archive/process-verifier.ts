@@ -106,14 +106,14 @@ export class ProcessVerifier implements BaseVerifier {
         lowerPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
       child.send(order);
     });
-    const look = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_POLL_MS);
+    const poll = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_POLL_MS);
     const watch = setInterval(
       () => void this.#watchMemory(child).catch(fail),
       VERIFY_MEMORY_POLL_MS,
     );
     return new Promise((resolve) => {
       child.once('close', (code, signal) => {
-        clearInterval(look);
+        clearInterval(poll);
         clearInterval(watch);
         resolve(verdict ?? { kind: 'unknown', reason: `its process ended with ${signal ?? code}` });
       });

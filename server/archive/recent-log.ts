@@ -62,7 +62,7 @@ export class RecentLog {
   #hasClockStepped = false;
   /** The newest command in the open segment. */
   #command: Entry | undefined = undefined;
-  /** Of the last command before the open segment. */
+  /** The checksums of the last command before the open segment. */
   #commandCrcs: Crcs = [0, 0];
 
   /** `after`: the last entry that will not be added. */

@@ -4,7 +4,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 
-/** Their names change between versions, and V8 prints an error for one that it does not know. */
+/** The flags for V8 13. Names change between versions, and V8 prints an error for unknown ones. */
 const FLAGS_OF_V8_13: readonly string[] = [
   '--invocation-count-for-feedback-allocation=1',
   '--no-baseline-batch-compilation',

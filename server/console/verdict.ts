@@ -13,7 +13,7 @@ export function troubleOf({ status }: MemberRow): Trouble | undefined {
   if (report.isRepairing) return 'repairing';
   if (report.damage !== '') return 'damaged';
   if (report.stalledMs > 0) return 'stalled';
-  // It has stepped back.
+  // The member has stepped back because of its full disk.
   if (report.isDiskNearlyFull && isHealthy === false) return 'badDisk';
   return report.hasLeader ? undefined : 'noLeader';
 }

@@ -31,7 +31,7 @@ import { SocketPump } from './socket-pump.ts';
 import { TlsFiles } from './tls-files.ts';
 import { TlsMetrics } from './tls-metrics.ts';
 import { createTlsServer } from './tls-server.ts';
-import { tellTls } from './tls-sniffer.ts';
+import { sniffTls } from './tls-sniffer.ts';
 import type {
   Listeners,
   ListenHandlers,
@@ -188,7 +188,7 @@ class ListenerGroup implements Listeners {
     const secure = this.#createSecure();
     return createServer(SERVER_OPTIONS, (socket) => {
       this.#track(socket);
-      tellTls(socket, this.#sniff.timeoutMs, (sniffed, isTls) => {
+      sniffTls(socket, this.#sniff.timeoutMs, (sniffed, isTls) => {
         // node:tls consumes the buffered bytes, then reads from the underlying handle.
         if (isTls) {
           secure.emit('connection', sniffed);

@@ -6,7 +6,7 @@ import type { Socket } from 'node:net';
 const HANDSHAKE_RECORD = 22;
 
 /** Peeks at the first byte, then passes the socket on, paused and with nothing consumed. */
-export function tellTls(
+export function sniffTls(
   socket: Socket,
   timeoutMs: number,
   handOn: (socket: Socket, isTls: boolean) => void,

@@ -8,7 +8,7 @@ export interface RevisionPin {
   readonly revision: number;
   /** True once the records may be gone. Check it before each read. */
   readonly isLost: boolean;
-  /** Its response adds what it sends. */
+  /** The bytes sent so far. The response that holds the pin updates it. */
   sentBytes: number;
   release(): void;
 }

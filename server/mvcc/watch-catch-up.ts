@@ -87,7 +87,7 @@ export class WatchCatchUp {
     this.#measured.delete(watcher);
   }
 
-  /** Discards what was read, after the store was replaced. */
+  /** Discards the events that were read, after the store was replaced. */
   forget(): void {
     this.#measured.clear();
     this.#endLong();

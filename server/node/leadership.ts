@@ -33,15 +33,15 @@ export interface LeadershipDeps {
 
 export class Leadership {
   readonly #deps: LeadershipDeps;
-  /** For each candidate, the consecutive looks of this term at which it was current. */
-  #steadyLooks: Map<bigint, number> = new Map();
+  /** For each candidate, the consecutive polls of this term at which it was current. */
+  #steadyPolls: Map<bigint, number> = new Map();
   /** The last transfer for each reason and member, and the wait before another. */
   readonly #attempts: Map<string, { readonly atMs: number; readonly waitMs: number }> = new Map();
   #term = 0;
   /** The last leader that this member knew of. */
   #leader = 0n;
   #yieldUntilMs = Number.NEGATIVE_INFINITY;
-  /** The commit index at the previous look. */
+  /** The commit index at the previous poll. */
   #committed = 0;
   #read = { isAnswered: false };
 
@@ -82,15 +82,15 @@ export class Leadership {
     const nowMs = clock.monotonicMs();
     if (raft.currentTerm !== this.#term) {
       this.#term = raft.currentTerm;
-      this.#steadyLooks.clear();
+      this.#steadyPolls.clear();
     }
     const current = raft.role === 'leader' ? this.#currentPeers() : this.#currentSelf(isFit);
     this.#committed = raft.committed;
-    this.#steadyLooks = new Map(current.map((id) => [id, (this.#steadyLooks.get(id) ?? 0) + 1]));
+    this.#steadyPolls = new Map(current.map((id) => [id, (this.#steadyPolls.get(id) ?? 0) + 1]));
     if (nowMs < this.#yieldUntilMs) return;
-    for (const [id, looks] of this.#steadyLooks) {
+    for (const [id, polls] of this.#steadyPolls) {
       // Better candidates go first, so that leadership moves once.
-      if (looks < PRIORITY_STEADY_POLLS + PRIORITY_POLLS_PER_RANK * raft.rankOf(id)) continue;
+      if (polls < PRIORITY_STEADY_POLLS + PRIORITY_POLLS_PER_RANK * raft.rankOf(id)) continue;
       const steady = { id, priority: raft.priorities.of(id), isCurrent: true, lagCount: 0 };
       if (this.transfer('priority', [{ ...steady, fitness: 'fit' }]) !== undefined) return;
     }

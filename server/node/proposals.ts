@@ -54,7 +54,7 @@ export class Proposal {
     this.idSuffix = idSuffix;
   }
 
-  /** It has not left this member, and cannot take effect once it is settled. */
+  /** True if the proposal has not left this member, so it cannot take effect once it is settled. */
   get isUnsent(): boolean {
     return this.index === 0 && this.forwardedTerm === 0;
   }

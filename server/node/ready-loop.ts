@@ -177,7 +177,7 @@ export class ReadyLoop {
    */
   #propose(): number {
     const queue = this.#proposals.takeQueue();
-    // What is sent to a silent leader is probably lost, and nobody could safely repeat it.
+    // A proposal sent to a silent leader is probably lost, and cannot be retried safely.
     if (this.#contact.absence() !== undefined) {
       this.#proposals.requeue(queue);
       return queue.length;

@@ -95,7 +95,7 @@ class SlicedRead<R> {
     this.#hold?.resize(this.#job.heldBytes + STEP_BYTES);
   }
 
-  /** One that has few rows goes on, so that a short list never waits for long ones. */
+  /** Whether the read may continue. A read of few rows may, so it never waits for long ones. */
   #mayStep(onRoom: (() => void) | undefined): boolean {
     const hold = this.#hold;
     if (hold === undefined || onRoom === undefined || this.#isAdmitted) return true;

@@ -1,4 +1,4 @@
-// The one rule for who takes over the leadership.
+// Chooses the member to which a leader transfers the leadership.
 
 import { compareFitness, type Fitness } from '../../lib/base/member-report.ts';
 

@@ -284,9 +284,9 @@ export class RepairMachine {
 
   #planReview(tookMs: number): number {
     const waitMs = Math.min(Math.max(REVIEW_MS_MIN, 2 * this.#review.waitMs), REVIEW_MS_MAX);
-    const restMs = Math.max(waitMs, REVIEW_PAUSE_FACTOR * tookMs);
-    this.#review = { dueMs: this.#clock.monotonicMs() + restMs, waitMs };
-    return restMs;
+    const pauseMs = Math.max(waitMs, REVIEW_PAUSE_FACTOR * tookMs);
+    this.#review = { dueMs: this.#clock.monotonicMs() + pauseMs, waitMs };
+    return pauseMs;
   }
 
   #advise(advice: string): Effects {

@@ -64,7 +64,7 @@ export const SEGMENTS_PER_SMALL_DISK = 64;
 /** The smallest WAL segment. Each new one costs three syncs, and a request may have 1.5 MiB. */
 export const SEGMENT_BYTES_MIN: number = 4_000_000;
 
-/** The most of a disk that is kept free, so that a small one stays usable. */
+/** The largest fraction of a disk that is kept free, so that a small disk stays usable. */
 export const RESERVE_DISK_FRACTION: number = 1 / 4;
 
 /**

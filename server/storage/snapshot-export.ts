@@ -259,14 +259,14 @@ export class SnapshotExports {
     const { store } = this.#deps;
     const making: MakingExport = { path, expectedBytes: store.sizeInUseBytes() };
     this.#making.add(making);
-    let look: NodeJS.Timeout | undefined;
+    let poll: NodeJS.Timeout | undefined;
     try {
       await this.#checkRoom(making);
-      look = setInterval(() => void this.#look(making, abort), EXPORT_POLL_MS);
+      poll = setInterval(() => void this.#poll(making, abort), EXPORT_POLL_MS);
       const options = { durable: false, onView, signal: abort.signal };
       return (await exportSnapshot(store, path, options)).sizeBytes;
     } finally {
-      clearInterval(look);
+      clearInterval(poll);
       this.#making.delete(making);
     }
   }
@@ -288,7 +288,7 @@ export class SnapshotExports {
   }
 
   /** Cancels the newest export if the disk is about to fill, which may let older ones finish. */
-  async #look(making: MakingExport, abort: AbortController): Promise<void> {
+  async #poll(making: MakingExport, abort: AbortController): Promise<void> {
     const { directory, logger } = this.#deps;
     if ([...this.#making].at(-1) !== making) return;
     const freeBytes = await this.#freeBytes(directory).catch(nothing);

@@ -25,7 +25,7 @@ export async function receiveDatabase(
     const file = await open(temporary, 'wx', 0o600);
     try {
       let unsyncedBytes = 0;
-      let restedMs = 0;
+      let pausedMs = 0;
       let pieceStartMs = performance.now();
       for await (const piece of body) {
         // Unlike `write`, this never writes partially.
@@ -35,10 +35,10 @@ export async function receiveDatabase(
         if (unsyncedBytes < RECEIVED_SYNC_BYTES) continue;
         await file.datasync();
         unsyncedBytes = 0;
-        if (restedMs < RECEIVE_PAUSES_MS_MAX && mayRest()) {
-          const restMs = Math.min(performance.now() - pieceStartMs, RECEIVE_PAUSE_MS_MAX);
-          restedMs += restMs;
-          await sleep(restMs);
+        if (pausedMs < RECEIVE_PAUSES_MS_MAX && mayRest()) {
+          const pauseMs = Math.min(performance.now() - pieceStartMs, RECEIVE_PAUSE_MS_MAX);
+          pausedMs += pauseMs;
+          await sleep(pauseMs);
         }
         pieceStartMs = performance.now();
       }

@@ -195,7 +195,7 @@ export const HASH_PAUSE_MS_MAX = 1_000;
  * alive. The default half hour covers a reboot with a firmware update.
  */
 export const CORDONED_NODE_WAIT_FACTOR = 6;
-/** The same for a node that went down without a cordon, while no other is free: a slow reboot. */
+/** The wait for an uncordoned node that is down while no other is free. It covers a slow reboot. */
 export const LAST_NODE_WAIT_FACTOR = 3;
 
 /** Time until a condition that cannot be refreshed turns Unknown. It covers two late responses. */

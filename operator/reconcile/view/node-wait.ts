@@ -25,7 +25,7 @@ const CORDON: PassedOn = { key: 'node.kubernetes.io/unschedulable', effect: 'NoS
 
 export interface NodeWait {
   readonly message: string;
-  /** When the member is replaced all the same. May be infinite. */
+  /** The time at which the wait ends and the member is replaced. May be infinite. */
   readonly untilMs: number;
 }
 

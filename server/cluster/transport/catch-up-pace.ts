@@ -22,7 +22,7 @@ export class CatchUpPace {
   /** The slice's last index, while waiting for it to become durable. */
   #awaitedIndex: number | undefined = undefined;
   #durableIndex = 0;
-  #restedMs = 0;
+  #pausedMs = 0;
 
   /**
    * Records received bytes ending at entry `lastIndex`. Returns true if reading must pause until
@@ -36,7 +36,7 @@ export class CatchUpPace {
     this.#sliceBytes += sizeBytes;
     // In the middle of a message there may be nothing to wait for.
     if (this.#sliceBytes < CATCH_UP_SLICE_BYTES || lastIndex <= this.#durableIndex) return false;
-    if (this.#restedMs >= CATCH_UP_PAUSES_MS_MAX) return false;
+    if (this.#pausedMs >= CATCH_UP_PAUSES_MS_MAX) return false;
     this.#awaitedIndex = lastIndex;
     return true;
   }
@@ -48,10 +48,10 @@ export class CatchUpPace {
   settled(index: number, nowMs: number): number | undefined {
     this.#durableIndex = index;
     if (this.#awaitedIndex === undefined || index < this.#awaitedIndex) return undefined;
-    const restMs = Math.min(nowMs - this.#sliceStartMs, CATCH_UP_PAUSE_MS_MAX);
-    this.#restedMs += restMs;
+    const pauseMs = Math.min(nowMs - this.#sliceStartMs, CATCH_UP_PAUSE_MS_MAX);
+    this.#pausedMs += pauseMs;
     this.reset();
-    return restMs;
+    return pauseMs;
   }
 
   /** Stops waiting, because the stream ended or no acknowledgement came. */

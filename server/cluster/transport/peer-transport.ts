@@ -48,7 +48,7 @@ export class PeerTransport {
   #isStarted = false;
   #isRemovedHere = false;
   #isStopped = false;
-  /** Also true once the transport has stopped. */
+  /** True while the transport is suspended, and once it has stopped. */
   #isSuspended = false;
 
   constructor(options: PeerTransportOptions) {

@@ -100,8 +100,8 @@ export class StreamReader {
   /** Called with Raft's append response to this peer, which shows how much is durable. */
   answered({ index, reject }: Message): void {
     const lastIndex = reject ? this.#lastIndex : index;
-    const restMs = this.#pace?.settled(lastIndex, this.#peer.clock.monotonicMs());
-    if (restMs !== undefined) this.#readOnAfter(restMs);
+    const pauseMs = this.#pace?.settled(lastIndex, this.#peer.clock.monotonicMs());
+    if (pauseMs !== undefined) this.#readOnAfter(pauseMs);
   }
 
   /** For tests: drops incoming messages until `resume`. */

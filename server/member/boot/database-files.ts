@@ -35,12 +35,12 @@ export function databaseFiles(
   // Raft may ignore a snapshot, and its open database takes memory.
   const releaseOnceBehind = (index: number): void => {
     if (!received.has(index)) return;
-    const look = (): void => {
+    const poll = (): void => {
       if (readPosition(store).index < index) releaseOnceBehind(index);
       // The next start removes any leftovers.
       else received.release(index).catch(() => undefined);
     };
-    setTimeout(look, RECEIVED_POLL_MS).unref();
+    setTimeout(poll, RECEIVED_POLL_MS).unref();
   };
   return {
     openExports: (exportLogger) =>

@@ -113,7 +113,7 @@ export class CorruptionChecks {
   whenRecovered(): Promise<void> {
     if (!this.#member.disk.isDiverged) return Promise.resolve();
     return new Promise((resolve) => {
-      const look = async (): Promise<void> => {
+      const poll = async (): Promise<void> => {
         const own = await this.#ownHash(0);
         const peers = await this.#peerHashes(own.revision);
         if (this.#isOfQuorum(own, peers)) {
@@ -123,7 +123,7 @@ export class CorruptionChecks {
           resolve();
         }
       };
-      const cancel = this.#repeat(RECOVERY_POLL_MS, look);
+      const cancel = this.#repeat(RECOVERY_POLL_MS, poll);
     });
   }
 
@@ -149,9 +149,9 @@ export class CorruptionChecks {
     });
   }
 
-  #repeat(intervalMs: number, look: () => Promise<void>): Cancel {
+  #repeat(intervalMs: number, poll: () => Promise<void>): Cancel {
     const cancel = this.#deps.scheduler.every(intervalMs, () => {
-      look().catch((error: unknown) => {
+      poll().catch((error: unknown) => {
         this.#logger.warn('failed to check hash KV', { error });
       });
     });

@@ -29,13 +29,13 @@ export function startElectionAdvance(deps: ElectionAdvanceDeps): Cancel {
     return () => undefined;
   }
   logger.info('starting initial election tick advance', { 'election-ticks': electionTicks });
-  let looks = 0;
+  let polls = 0;
   const cancel = deps.scheduler.every(ELECTION_POLL_INTERVAL_MS, () => {
-    looks++;
+    polls++;
     const peers = deps.activePeers();
     // etcd advances the ticks even with a leader. We do not, to avoid disturbing a leader's own
     // clock.
-    if (deps.hasLeader() || looks === ELECTION_POLLS_MAX) cancel();
+    if (deps.hasLeader() || polls === ELECTION_POLLS_MAX) cancel();
     else if (peers >= PEERS_MIN) {
       cancel();
       const ticks = Math.max(0, electionTicks - TICKS_LEFT);

@@ -27,7 +27,7 @@ export function startMemoryDuties(
   if (config.audit === undefined) unused.push('audit');
   // A limit below the minimum has its own warning.
   let warnedBytes = Math.max(budget.limitBytes, MEMORY_LIMIT_BYTES_MIN);
-  const look = (): void => {
+  const poll = (): void => {
     const indexBytes = store.index.memoryBytes + files.backend.memoryBytes();
     Object.assign(logShares, fitShares(budget, { indexBytes, unused }));
     const neededBytes = neededLimitBytes(budget, { indexBytes, unused });
@@ -39,6 +39,6 @@ export function startMemoryDuties(
       'store-bytes': indexBytes,
     });
   };
-  look();
-  return host.scheduler.every(MEMORY_POLL_MS, look);
+  poll();
+  return host.scheduler.every(MEMORY_POLL_MS, poll);
 }

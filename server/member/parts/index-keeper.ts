@@ -74,7 +74,7 @@ export class IndexKeeper {
   }
 
   start(): void {
-    this.#cancel = this.#deps.scheduler.every(CHECKPOINT_POLL_MS, () => this.#look());
+    this.#cancel = this.#deps.scheduler.every(CHECKPOINT_POLL_MS, () => this.#poll());
     this.#hashKeys();
   }
 
@@ -107,16 +107,16 @@ export class IndexKeeper {
     });
   }
 
-  #look(): void {
+  #poll(): void {
     const requests = this.#changes() + this.#deps.store.stats.ranges;
     this.#isIdle = requests - this.#requests <= IDLE_REQUESTS_MAX;
     this.#requests = requests;
-    const restMs = Math.max(
+    const pauseMs = Math.max(
       CHECKPOINT_PAUSE_MS_MIN,
       this.#isIdle ? 0 : this.#last.busyMs * CHECKPOINT_PAUSE_FACTOR,
     );
-    const isResting = this.#deps.clock.monotonicMs() < this.#last.startMs + restMs;
-    if (this.#making !== undefined || isResting || !this.#isDue()) return;
+    const isPaused = this.#deps.clock.monotonicMs() < this.#last.startMs + pauseMs;
+    if (this.#making !== undefined || isPaused || !this.#isDue()) return;
     this.#making = this.#make().finally(() => {
       this.#making = undefined;
     });

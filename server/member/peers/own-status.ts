@@ -1,4 +1,4 @@
-// What a member tells its peers and consoles about itself: while it runs, and during a repair.
+// The status that a member reports to peers and consoles, while it runs and during a repair.
 
 import { createServer, type Server } from 'node:http';
 import type { MemberReport } from '../../../lib/base/member-report.ts';

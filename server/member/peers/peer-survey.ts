@@ -1,4 +1,4 @@
-// The latest status of each other member. Peers are asked only while somebody reads the answers,
+// The latest status of each other member. Peers are asked only while the answers are in use,
 // so a healthy cluster sends no requests.
 
 import type { SurveyedPeers } from '../../cluster/damage-survey.ts';

@@ -20,7 +20,7 @@ import {
 
 export interface DiskRoom {
   readonly freeBytes: number;
-  /** What the member needs to go on with reads, deletes and compactions. */
+  /** The free space that the member needs to keep serving reads, deletes and compactions. */
   readonly reserveBytes: number;
 }
 
@@ -130,7 +130,7 @@ function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean):
   const waits = isMakingRoom && spareRoomBytes(facts.disks.store) < 0;
   if (state === 'room') return clearStep(facts, !waits);
   if (isDispensable(facts, ['unknown'])) return undefined;
-  // The writes that still fit go on if a peer is merely absent, or the only other voter has room.
+  // Writes that still fit continue if a peer is merely absent, or the only other voter has space.
   const voters = facts.peers.filter(({ isLearner }) => !isLearner);
   const isPair = voters.length === 1 && voters[0]?.state !== 'short';
   const raiseLevel = isPair || isDispensable(facts, ['unknown', 'absent']) ? DISK_OUT_LEVEL : 1;

@@ -10,7 +10,7 @@ export class ReadTurns {
   #count = 0;
 
   async take<Answer>(call: UnaryCall, read: () => Promise<Answer>): Promise<Answer> {
-    // It never goes on if the call ends first, since its result is no longer needed.
+    // This never resolves if the call ends first, since the result is then no longer needed.
     await new Promise<void>((resolve) => call.reserve(STEP_BYTES, resolve) && resolve());
     if (this.#count < RANGES_AT_ONCE_MAX) this.#count++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));

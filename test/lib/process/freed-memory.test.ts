@@ -11,10 +11,10 @@ it('trims near the limit, and again only after growth', () => {
   const pace = new TrimPace(1024 * MIB);
   const sizes = [100, 767, 770, 770, 790, 802, 600, 767, 768, Infinity, 800];
   expect(sizes.filter((size) => pace.isDue(size * MIB))).toEqual([770, 802, 768, 800]);
-  expect([800, 668, Infinity].map((size) => Math.round(pace.restMs(size * MIB)))).toEqual([
+  expect([800, 668, Infinity].map((size) => Math.round(pace.pauseMs(size * MIB)))).toEqual([
     50, 105, 50,
   ]);
-  expect(new TrimPace(Infinity).restMs(MIB)).toBe(10_000);
+  expect(new TrimPace(Infinity).pauseMs(MIB)).toBe(10_000);
 });
 
 it.runIf(process.platform === 'linux')('returns what the allocator has kept', async () => {

@@ -43,12 +43,12 @@ export class GenerationFiles {
     if (this.#bytesSincePoll < RELEASE_POLL_BYTES || this.#flushBytes < FLUSH_BYTES_MAX) return;
     this.#bytesSincePoll = 0;
     this.#space ??= new SpaceRelease(this.#path, this.#isTableInUse);
-    void this.#space.look();
+    void this.#space.poll();
   }
 
   /** Frees the space of files that RocksDB has deleted, without waiting for the next poll. */
   async releaseSpace(): Promise<void> {
-    await this.#space?.look();
+    await this.#space?.poll();
   }
 
   /** Throws StoreFatalError. A log that disappears meanwhile was replaced by synced tables. */

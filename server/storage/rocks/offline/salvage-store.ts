@@ -1,4 +1,4 @@
-// Opens what is readable of a stopped member's store, without modifying its directory.
+// Opens the readable part of a stopped member's store, without modifying its directory.
 
 import { rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
@@ -39,7 +39,7 @@ export interface SalvagedStore {
   readonly damagedRevisionMax: number;
   /** The stored index is that of the newest stored write, so the Raft log can continue from it. */
   readonly isIndexReliable: boolean;
-  /** What is wrong with RocksDB's log or manifest, so that the newest writes may be missing. */
+  /** The damage to RocksDB's log or manifest, if any. The newest writes may then be missing. */
   readonly logProblem: string | undefined;
   close(): Promise<void>;
 }

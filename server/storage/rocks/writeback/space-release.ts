@@ -26,7 +26,7 @@ export class SpaceRelease {
   readonly #small: Set<string> = new Set();
   readonly #closing: AbortController = new AbortController();
   readonly #timer: NodeJS.Timeout;
-  #looking: Promise<void> | undefined = undefined;
+  #polling: Promise<void> | undefined = undefined;
   #waitingCount = 0;
   #releasing: Promise<void> = Promise.resolve();
 
@@ -34,29 +34,29 @@ export class SpaceRelease {
   constructor(directory: string, isInUse: (name: string) => boolean) {
     this.#directory = directory;
     this.#isInUse = isInUse;
-    this.#timer = setInterval(() => void this.look(), RELEASE_POLL_MS).unref();
+    this.#timer = setInterval(() => void this.poll(), RELEASE_POLL_MS).unref();
   }
 
   /** Opens new files, and begins to release deleted ones. */
-  look(): Promise<void> {
-    this.#looking ??= this.#look()
+  poll(): Promise<void> {
+    this.#polling ??= this.#poll()
       .catch(ignore)
       .finally(() => {
-        this.#looking = undefined;
+        this.#polling = undefined;
       });
-    return this.#looking;
+    return this.#polling;
   }
 
   /** Frees the rest at once. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#closing.abort();
-    await this.#looking;
+    await this.#polling;
     await this.#releasing;
     await Promise.allSettled([...this.#held.values()].map((file) => file.close()));
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { signal } = this.#closing;
     const names = new Set((await readdir(this.#directory)).filter((name) => LARGE_FILE.test(name)));
     signal.throwIfAborted();

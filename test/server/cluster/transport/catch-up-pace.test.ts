@@ -46,16 +46,16 @@ describe('CatchUpPace', () => {
 
   it('bounds each rest, and all of them together', () => {
     const pace = new CatchUpPace();
-    let restedMs = 0;
+    let pausedMs = 0;
     let nowMs = 0;
     let index = 1;
     while (pace.took(2 * HALF, index, nowMs)) {
       nowMs += 1000;
-      const restMs = pace.settled(index, nowMs) ?? expect.unreachable();
-      expect(restMs).toBe(CATCH_UP_PAUSE_MS_MAX);
-      restedMs += restMs;
+      const pauseMs = pace.settled(index, nowMs) ?? expect.unreachable();
+      expect(pauseMs).toBe(CATCH_UP_PAUSE_MS_MAX);
+      pausedMs += pauseMs;
       index++;
     }
-    expect(restedMs).toBe(CATCH_UP_PAUSES_MS_MAX);
+    expect(pausedMs).toBe(CATCH_UP_PAUSES_MS_MAX);
   });
 });

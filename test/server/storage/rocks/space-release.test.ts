@@ -41,10 +41,10 @@ it('shrinks a deleted file, unless it is in use or has another link', async () =
   const directory = await temporaryDirectory();
   const sizes = largeFiles(directory, ['1.sst', '2.sst', '3.sst', '4.log']);
   const space = new SpaceRelease(directory, (name) => name === '2.sst');
-  await space.look();
+  await space.poll();
   linkSync(join(directory, '3.sst'), join(directory, 'backup'));
   for (const name of ['2.sst', '3.sst', '4.log']) rmSync(join(directory, name));
-  await space.look();
+  await space.poll();
   await expect.poll(() => sizes()[3]).toBe(RELEASE_PIECE_BYTES);
   await space.close();
   expect(sizes()).toEqual([LARGE, LARGE, LARGE, RELEASE_PIECE_BYTES]);
@@ -56,11 +56,11 @@ it('looks at a small file again only if it may still grow', async () => {
   for (const name of names) writeFileSync(join(directory, name), '');
   for (const name of ['1.sst', '3.log']) utimesSync(join(directory, name), 1, 1);
   const space = new SpaceRelease(directory, () => false);
-  await space.look();
+  await space.poll();
   const sizes = largeFiles(directory, names);
-  await space.look();
+  await space.poll();
   for (const name of names) rmSync(join(directory, name));
-  await space.look();
+  await space.poll();
   await expect.poll(() => sizes().slice(1)).toEqual([RELEASE_PIECE_BYTES, RELEASE_PIECE_BYTES]);
   await space.close();
   expect(sizes()[0]).toBe(LARGE);
