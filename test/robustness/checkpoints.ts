@@ -13,11 +13,11 @@ import {
   createTxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls } from '../support/etcd-calls.ts';
-import { Inconclusive, InvariantViolation } from '../support/failure.ts';
+import { expect, Inconclusive, InvariantViolation } from '../support/failure.ts';
 import type { MemberProcess } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';
 import { revisionOf } from './load.ts';
-import { delay, expect, Scenario } from './scenario.ts';
+import { delay, Scenario } from './scenario.ts';
 
 /** More than the server wants to see before it keeps a checkpoint. */
 const KEY_COUNT = 130_000;

@@ -19,12 +19,12 @@ import { join } from 'node:path';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { createPutRequest } from '../../lib/proto/gen/rpc.ts';
 import { lastLines } from '../support/attempt.ts';
-import { invariant } from '../support/failure.ts';
+import { expect, invariant } from '../support/failure.ts';
 import { describe as describeExit } from '../support/member-process.ts';
 import { run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
 import { until, withTimeout } from '../support/until.ts';
-import { delay, expect, expectNothing, fatalLines, Scenario } from './scenario.ts';
+import { delay, expectNothing, fatalLines, Scenario } from './scenario.ts';
 
 const END_TIMEOUT_MS = 30_000;
 const READY_LINE = 'ready to serve client requests';

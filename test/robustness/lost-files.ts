@@ -6,12 +6,12 @@
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Prng } from '../../lib/base/prng.ts';
-import { InvariantViolation, invariant } from '../support/failure.ts';
+import { expect, InvariantViolation, invariant } from '../support/failure.ts';
 import type { MemberProcess } from '../support/member-process.ts';
 import { run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
 import { withTimeout } from '../support/until.ts';
-import { delay, expect, expectNothing, fatalLines, Scenario } from './scenario.ts';
+import { delay, expectNothing, fatalLines, Scenario } from './scenario.ts';
 
 /** CI_FULL=1 plays all; otherwise the seed chooses. */
 const CASES = 200;

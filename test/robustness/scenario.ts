@@ -101,11 +101,6 @@ export function expectNothing(wrong: readonly string[]): void {
   if (wrong.length > 0) throw new InvariantViolation(wrong.slice(0, 20).join('\n'));
 }
 
-/** Throws `text` unless it holds. */
-export function expect(holds: boolean, text: string): void {
-  if (!holds) throw new Error(text);
-}
-
 export function delay(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

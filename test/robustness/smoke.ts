@@ -12,13 +12,12 @@ import {
   type WatchResponse,
 } from '../../lib/proto/gen/rpc.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
-import { invariant } from '../support/failure.ts';
+import { expect, invariant } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import { Tally } from '../support/tally.ts';
-import { expect } from './scenario.ts';
 
 const KEY = utf8Bytes('smoke');
 
