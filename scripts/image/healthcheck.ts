@@ -1,12 +1,14 @@
 // The container health check outside Kubernetes. It exits with 0 if the container's member reports
 // healthy. It reads that member's flags, variables and configuration file to find its address.
 // ETCD_TS_HEALTH_URL names another address.
+
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import http, { type IncomingMessage } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { wantsClientCertificate } from '../../lib/base/client-certificates.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { writeOut } from '../../lib/process/output.ts';
@@ -74,7 +76,7 @@ async function askMember(config: ServerConfig): Promise<boolean> {
   const urls = [...clientUrls, ...config.listenMetricsUrls];
   const url = urls.find((each) => !isSecure(each)) ?? urls[0];
   if (url === undefined) return await askUrl(DEFAULT_URL);
-  const isMutual = isSecure(url) && (clientTls.clientCertAuth || clientTls.trustedCaFile !== '');
+  const isMutual = isSecure(url) && wantsClientCertificate(clientTls);
   const request = (isSecure(url) ? https : http).get({
     ...(url.socketPath === ''
       ? { host: LOOPBACK_HOSTS.includes(url.host) ? '127.0.0.1' : url.host, port: url.port }

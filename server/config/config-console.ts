@@ -1,5 +1,6 @@
 // Validates --listen-console-urls. The console also gives access to the keys, so it must not bypass
 // the TLS of the client port.
+import { wantsClientCertificate } from '../../lib/base/client-certificates.ts';
 import type { EndpointUrl, TlsConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import { isSecure, isUnix, parseEndpointUrl } from './endpoint-url.ts';
@@ -19,7 +20,7 @@ export function checkConsoleUrl(url: EndpointUrl, tls: TlsConfig): void {
 function problemOf(url: EndpointUrl, tls: TlsConfig): string | undefined {
   const hasTls = tls.certFile !== '' || tls.auto;
   if (isSecure(url)) return hasTls ? undefined : 'requires --cert-file and --key-file';
-  if (tls.clientCertAuth || tls.trustedCaFile !== '') {
+  if (wantsClientCertificate(tls)) {
     return 'must use https, because client certificates are required';
   }
   const isLocal = isUnix(url) || /^(?:localhost|127\.[\d.]+|::1)$/.test(url.host);

@@ -1,5 +1,4 @@
-// Translates etcd's TLS settings to node:tls: versions, cipher suites and client certificate
-// requirements.
+// Translates etcd's TLS settings to node:tls: versions and cipher suites.
 
 import { DEFAULT_CIPHERS, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import { maybeCipher } from '../../lib/base/cipher-suites.ts';
@@ -38,14 +37,6 @@ export function contextRules(options: TlsOptions): SecureContextOptions {
       .join(':');
   }
   return rules;
-}
-
-/**
- * etcd: naming a CA is enough to make client certificates obligatory
- * (client/pkg/transport/listener.go).
- */
-export function wantsClientCertificate(options: TlsOptions): boolean {
-  return options.clientCertAuth === true || (options.trustedCaFile ?? '') !== '';
 }
 
 function versionOf(name: string | undefined): SecureVersion | undefined {

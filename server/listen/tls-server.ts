@@ -3,12 +3,12 @@
 
 import type { Socket } from 'node:net';
 import { createServer, type DetailedPeerCertificate, type Server, type TLSSocket } from 'node:tls';
+import { wantsClientCertificate } from '../../lib/base/client-certificates.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { certificateProblem } from './certificate-rules.ts';
 import { certificateNames, readCertificate, refuseSan } from './client-certificate.ts';
 import { SERVER_OPTIONS, TLS_HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 import { printAddress } from './listen-url.ts';
-import { wantsClientCertificate } from './tls-config.ts';
 import { explainHandshakeError } from './tls-errors.ts';
 import type { TlsFiles } from './tls-files.ts';
 import type { TlsOptions } from './types.ts';

@@ -1,6 +1,7 @@
 // Divides a member's budgets among its users, and warns of ways around them.
 
 import { getHeapStatistics } from 'node:v8';
+import { wantsClientCertificate } from '../../../lib/base/client-certificates.ts';
 import type { ClientMemory, PoolLimits } from '../../../lib/base/client-memory.ts';
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -95,9 +96,8 @@ export function asCall(request: HttpRequest): NamedCall {
 
 export function warnOfBypasses({ auth, config, v2 }: Member, logger: Logger): void {
   if (!auth.isEnabled) return;
-  const { clientCertAuth, trustedCaFile } = config.peerTls;
   const isEncrypted = config.listenPeerUrls.every(({ text }) => /^(?:https|unixs):/.test(text));
-  if (!isEncrypted || !(clientCertAuth || trustedCaFile !== '')) {
+  if (!isEncrypted || !wantsClientCertificate(config.peerTls)) {
     logger.warn(
       'authentication is enabled, but the peer port requires no client certificate; anyone who reaches it bypasses all users',
     );
