@@ -48,9 +48,14 @@ export class Cluster {
     flags: readonly string[] = [],
   ): Promise<Cluster> {
     const cluster = new Cluster(binary, flags);
-    for (let i = 0; i < memberCount; i++) await cluster.#create();
-    await cluster.startMembers();
-    return cluster;
+    try {
+      for (let i = 0; i < memberCount; i++) await cluster.#create();
+      await cluster.startMembers();
+      return cluster;
+    } catch (error) {
+      await cluster.remove();
+      throw error;
+    }
   }
 
   get endpoints(): string[] {
