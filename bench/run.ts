@@ -42,7 +42,7 @@ async function runExperiment(
     }));
     if (typeof run !== 'function') {
       await run
-        .together(sides, settings)
+        .together(sides, settings, size)
         .catch((error) => samples.fail(OURS, row, messageOf(error)));
       printErrorLine(`${elapsedText()}: ${row}, round ${round + 1}`);
       continue;

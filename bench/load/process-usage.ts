@@ -30,6 +30,21 @@ export function usageOf(pids: readonly number[]): Usage {
   return { cpuSeconds, mainThreadSeconds, peakRssBytes, rssBytes };
 }
 
+export interface Memory {
+  /** Heaps and stacks, which the kernel cannot drop. */
+  readonly anonymousBytes: number;
+  /** Resident pages of files: programs, and the database that etcd maps. */
+  readonly mappedBytes: number;
+}
+
+/** The mean of the processes. */
+export function memoryOfEach(pids: readonly number[]): Memory {
+  const statuses = pids.map((pid) => readFileSync(`/proc/${pid}/status`, 'latin1'));
+  const meanBytes = (name: string): number =>
+    statuses.reduce((sum, status) => sum + 1024 * numberIn(status, name), 0) / pids.length;
+  return { anonymousBytes: meanBytes('RssAnon'), mappedBytes: meanBytes('RssFile') };
+}
+
 /** Bytes that the processes have sent towards a disk so far. */
 export function writtenBytesOf(pids: readonly number[]): number {
   const counts = pids.map((pid) => readFileSync(`/proc/${pid}/io`, 'latin1'));

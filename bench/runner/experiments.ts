@@ -1,11 +1,13 @@
 // The table of experiments, which are measurements that need their own cluster. `--experiments`
 // selects them by name.
 
+import { runKubernetes } from '../kubernetes/experiment.ts';
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
 import { runBulkTasks } from './bulk-tasks.ts';
 import { runControlPlane } from './control-plane.ts';
 import { runFirstPuts, runTool, TOOL_LOADS, type ToolOptions } from './etcd-tool.ts';
+import { runEveryday } from './everyday.ts';
 import { runFailovers, runHandOvers } from './failover.ts';
 import { runFanOut, runIdleWatchers, runStalledWatchers } from './fan-out.ts';
 import { runFresh, runWrittenBytes } from './footprint.ts';
@@ -36,7 +38,13 @@ export interface Experiment {
   /** One round, of one program or of all together. */
   readonly run:
     | ((binary: string, emit: Emit, size: number) => Promise<void>)
-    | { readonly together: (sides: readonly Side[], options: ToolOptions) => Promise<void> };
+    | {
+        readonly together: (
+          sides: readonly Side[],
+          options: ToolOptions,
+          size: number,
+        ) => Promise<void>;
+      };
 }
 
 const SIZE = 'Size';
@@ -116,6 +124,21 @@ export const TOOL_EXPERIMENTS: readonly Experiment[] = TOOL_LOADS.map((load) => 
 export const EXPERIMENTS: readonly Experiment[] = [
   ...BULK_EXPERIMENTS,
   ...TOOL_EXPERIMENTS,
+  {
+    row: 'kubernetes',
+    section: 'Under Kubernetes',
+    about: 'three members with mutual TLS under kube-apiserver, SIZE Pods',
+    size: 50_000,
+    run: runKubernetes,
+  },
+  {
+    row: 'everyday',
+    section: 'At everyday rates',
+    about: 'three members, SIZE minutes at 60 puts/s of 1 KB on 100 keys',
+    size: 5,
+    isOnce: true,
+    run: { together: (sides, _, minutes) => runEveryday(sides, minutes) },
+  },
   {
     row: 'control-plane',
     section: 'A Kubernetes control plane',
@@ -219,7 +242,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     section: REQUESTS,
     about: 'lists of 20,000 values of 4 KiB, 3 members with mutual TLS, 1 client',
     isOnce: true,
-    run: { together: runLongLists },
+    run: { together: (sides, options) => runLongLists(sides, options) },
   },
   {
     row: 'large-reads',
