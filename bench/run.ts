@@ -7,6 +7,7 @@ import { comparisonsOf, comparisonText, findFailures } from './runner/baseline.t
 import { buildBaseline } from './runner/baseline-build.ts';
 import { describeRun, rootDirectory } from './runner/environment.ts';
 import type { Experiment } from './runner/experiments.ts';
+import { headlineLines } from './runner/headlines.ts';
 import { runLoadRounds, scenariosOf } from './runner/load-rounds.ts';
 import { publish, readPublished } from './runner/publish.ts';
 import { renderMeasured } from './runner/report.ts';
@@ -99,7 +100,7 @@ async function main(argv: readonly string[]): Promise<void> {
     gate(samples);
     return;
   }
-  printLine(renderMeasured(measured()));
+  printLine([renderMeasured(measured()), ...headlineLines(measured())].join('\n'));
   const hasFailed = Object.values(samples.rows).some((row) =>
     Object.values(row).some(({ failure }) => failure !== undefined),
   );

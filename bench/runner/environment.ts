@@ -45,7 +45,9 @@ function commitText(directory: string): string {
     'status',
     '--porcelain',
     '--untracked-files=no',
+    // Publishing changes these.
     ':!docs',
+    ':!README.md',
   ]);
   return changes === '' ? head : `${head} with local changes`;
 }

@@ -25,6 +25,8 @@ export interface ToolLoad {
   /** Requests of the first warm-up run: enough for V8 to compile what each of them runs. */
   readonly first: number;
   readonly filled?: readonly [keys: number, valueBytes: number];
+  /** The filled keys are then updated in a random order. */
+  readonly isScattered?: true;
   /** gRPC and HTTP share a port, which is etcd's default and its slow path. */
   readonly hasOnePort?: true;
   /** Clients log in as a user. Our members also have an archive and a memory limit. */
@@ -54,6 +56,8 @@ const MANY_GETS = {
   first: 20_000,
   filled: [1000, 256],
 } as const;
+
+const LONG_LIST = { members: 3, command: 'range k l', first: 6, filled: LISTED };
 
 export const TOOL_LOADS: readonly ToolLoad[] = [
   { row: 'tool-put-split', about: 'put, 1 member, 1,000 clients', ...MANY_PUTS },
@@ -87,14 +91,18 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
     command: 'range k l --limit 500 --conns 8 --clients 8',
     first: 800,
     filled: LISTED,
+    isScattered: true,
   },
   {
     row: 'tool-list',
-    about: 'list of 20,000 values of 4 KiB, 3 members, 1 client',
-    members: 3,
-    command: 'range k l',
-    first: 6,
-    filled: LISTED,
+    about: 'list of 20,000 values of 4 KiB, written in order, 3 members',
+    ...LONG_LIST,
+  },
+  {
+    row: 'tool-list-scattered',
+    about: 'list of 20,000 values of 4 KiB, updated at random, 3 members',
+    ...LONG_LIST,
+    isScattered: true,
   },
   {
     row: 'tool-put',
@@ -130,9 +138,8 @@ export async function runTool(
   const use = async (cluster: Cluster, files: TlsFiles): Promise<void> => {
     if (load.filled !== undefined) {
       const [keyCount, valueBytes] = load.filled;
-      await fill(cluster, keyCount, ['--val-size', `${valueBytes}`, '--scatter']).catch(
-        blame(side),
-      );
+      const order = load.isScattered ? ['--scatter'] : [];
+      await fill(cluster, keyCount, ['--val-size', `${valueBytes}`, ...order]).catch(blame(side));
     }
     const argv = argumentsOf(load.command, cluster, files);
     if (load.hasFeatures) argv.push('--user', await requireLogin(at(cluster.endpoints, 0)));

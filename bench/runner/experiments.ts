@@ -5,7 +5,6 @@ import { runKubernetes } from '../kubernetes/experiment.ts';
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
 import { runBulkTasks } from './bulk-tasks.ts';
-import { runControlPlane } from './control-plane.ts';
 import { runFirstPuts, runTool, TOOL_LOADS, type ToolOptions } from './etcd-tool.ts';
 import { runEveryday } from './everyday.ts';
 import { runFailovers, runHandOvers } from './failover.ts';
@@ -140,13 +139,6 @@ export const EXPERIMENTS: readonly Experiment[] = [
     run: { together: (sides, _, minutes) => runEveryday(sides, minutes) },
   },
   {
-    row: 'control-plane',
-    section: 'A Kubernetes control plane',
-    about: 'three members with mutual TLS, tried from SIZE nodes',
-    size: 700,
-    run: runControlPlane,
-  },
-  {
     row: 'first-puts',
     section: QUIET,
     about: 'the first 1,000 puts, 3 members, 1 client',
@@ -169,7 +161,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     row: 'quiet',
     section: QUIET,
     about: '100 requests/s for SIZE s, 3 members with half a processor each',
-    size: 20,
+    size: 10,
     run: runQuiet,
   },
   { row: 'fresh', section: SIZE, about: 'a new member', run: runFresh },

@@ -1,11 +1,11 @@
-// Implements `--publish`: writes results, charts and tables to docs.
+// Implements `--publish`: writes results, charts and tables to docs and the README.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BULK_TASKS } from './bulk-tasks.ts';
 import { barChart } from './charts.ts';
 import { TOOL_LOADS } from './etcd-tool.ts';
-import { withHeadlines } from './headlines.ts';
+import { withHeadlines, withReadmeTable } from './headlines.ts';
 import { programsOf, renderPage } from './reference-page.ts';
 import { mergeResults, type RowResult, readResults, samplesOf, writeResults } from './results.ts';
 import { soakChart } from './soak-figures.ts';
@@ -22,11 +22,7 @@ const CHARTS: readonly Chart[] = [
   {
     name: 'rate',
     title: "Requests a second by etcd's benchmark, with mutual TLS; each row has its own scale",
-    groups: TOOL_LOADS.filter(({ hasOnePort }) => !hasOnePort).map(({ about, row }) => [
-      about,
-      row,
-      'rate',
-    ]),
+    groups: TOOL_LOADS.map(({ about, row }) => [about, row, 'rate']),
   },
   {
     name: 'tail',
@@ -52,7 +48,8 @@ export function publish(root: string, fresh: readonly RowResult[]): void {
   writeResults(path.join(root, RESULTS), results);
   const samples = samplesOf(results);
   const pictures = CHARTS.map(({ name, title, groups }) => {
-    const bars = groups.map(([label, row, figure]) => ({
+    const measured = groups.filter(([, row]) => row in samples.rows);
+    const bars = measured.map(([label, row, figure]) => ({
       label,
       values: [OURS, NEWEST_ETCD].map(
         (system) => figureOf(samples.values(system, row, figure)).median,
@@ -70,4 +67,6 @@ export function publish(root: string, fresh: readonly RowResult[]): void {
   writeFileSync(path.join(root, 'docs/reference/benchmarks.md'), renderPage(results));
   const summary = path.join(root, 'docs/performance.md');
   writeFileSync(summary, withHeadlines(readFileSync(summary, 'utf8'), results));
+  const readme = path.join(root, 'README.md');
+  writeFileSync(readme, withReadmeTable(readFileSync(readme, 'utf8'), results));
 }

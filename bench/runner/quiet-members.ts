@@ -17,7 +17,6 @@ import { type Cluster, SEPARATE_HTTP } from './server-processes.ts';
 
 const REQUEST_INTERVAL_MS = 10;
 const PROCESSORS_EACH = 0.5;
-const IDLE_SECONDS = 10;
 
 type Open = (member: number) => Promise<Connection>;
 
@@ -49,29 +48,26 @@ export function runAccepts(binary: string, emit: Emit, count: number): Promise<v
   });
 }
 
-/** Puts and gets alternate, at each member in turn. Latency counts from the planned time. */
+/**
+ * Shows whether a CPU limit throttles members that have little to do. Puts and gets alternate, at
+ * each member in turn. Latency counts from the planned time.
+ */
 export function runQuiet(binary: string, emit: Emit, seconds: number): Promise<void> {
   const measure = async (cluster: Cluster, open: Open): Promise<void> => {
     const connections = await Promise.all(cluster.pids.map((_, member) => open(member)));
     const latencies = new LatencyHistogram();
     const count = (1000 * seconds) / REQUEST_INTERVAL_MS;
     const startMs = performance.now();
-    const busySeconds = await cpuSecondsOf(cluster, async () => {
-      for (let i = 0; i < count; i++) {
-        const dueMs = startMs + i * REQUEST_INTERVAL_MS;
-        const isEarly = dueMs > performance.now();
-        if (isEarly) await sleep(dueMs - performance.now());
-        // A timer that fires late is not the member's fault.
-        const fromMs = isEarly ? performance.now() : dueMs;
-        await (i % 2 === 0 ? probePut : probeRead)(at(connections, i % connections.length));
-        latencies.add(1000 * (performance.now() - fromMs));
-      }
-    });
-    emit('p50 ms', latencies.percentileUs(0.5) / 1000);
+    for (let i = 0; i < count; i++) {
+      const dueMs = startMs + i * REQUEST_INTERVAL_MS;
+      const isEarly = dueMs > performance.now();
+      if (isEarly) await sleep(dueMs - performance.now());
+      // A timer that fires late is not the member's fault.
+      const fromMs = isEarly ? performance.now() : dueMs;
+      await (i % 2 === 0 ? probePut : probeRead)(at(connections, i % connections.length));
+      latencies.add(1000 * (performance.now() - fromMs));
+    }
     emit('p99 ms', latencies.percentileUs(0.99) / 1000);
-    emit('CPU us per operation', (1e6 * busySeconds) / count);
-    const idleSeconds = await cpuSecondsOf(cluster, () => sleep(1000 * IDLE_SECONDS));
-    emit('CPU ms per idle second', (1000 * idleSeconds) / IDLE_SECONDS);
     for (const connection of connections) connection.close();
   };
   return withMembers(binary, 3, (cluster, open) =>

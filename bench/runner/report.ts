@@ -46,7 +46,7 @@ function alignOf(names: readonly string[]): 'right'[] {
 }
 
 /** The program that a row is judged against. */
-function barOf(samples: RowSamples): string {
+export function barOf(samples: RowSamples): string {
   if (BASELINE in samples) return BASELINE;
   return NEWEST_ETCD in samples ? NEWEST_ETCD : STABLE_ETCD;
 }

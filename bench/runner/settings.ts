@@ -10,7 +10,7 @@ import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
 const USAGE = `usage: npm run bench -- [options]
-  --standard          the rows that docs/ publishes, in about an hour; needs --newest and --tool
+  --standard          the rows that docs/ publishes, in about 50 minutes; needs --newest and --tool
   --rounds N          rounds per program (5)
   --seconds N         counted time of a load (5), after --warmup seconds (1)
   --workloads a,b     only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
@@ -30,15 +30,14 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
 /** The defaults of `--standard`. */
 const STANDARD = {
   rounds: '3',
-  members: '3',
-  workloads: 'put,put-1,range,range-many,txn-kube,put-1-changed,lease-keepalive,list',
   experiments: [
-    'tool,first-puts,first-request,accepts,quiet=10,hand-over,fresh',
-    'tasks-0,tasks-4000,leader-kill=3,large,fan-out,control-plane',
+    'kubernetes,everyday',
+    'tool-put-split,tool-get-split,tool-put-features,tool-put-large,tool-put-lone',
+    'tool-list,tool-list-scattered,first-puts,quiet,fresh,leader-kill=3,tasks-4000,large',
   ].join(),
   etcd: 'none',
 };
-/** Three rounds of it would take an eighth of the standard set's time. */
+/** Three rounds of it would add five minutes to the standard set. */
 const ONCE_IN_STANDARD = 'large';
 
 const PATH_OPTIONS = ['--etcd', '--newest', '--ours', '--tool'];

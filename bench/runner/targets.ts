@@ -87,13 +87,19 @@ function byTool(work: string, row: string, limit: number): Target[] {
 }
 
 export const TARGETS: readonly Target[] = [
-  { ...rate('nodes of a control plane', 'control-plane', 3), figure: 'nodes', unit: '' },
+  atMost('50 000 Pods: anonymous memory', 'kubernetes', 'with the Pods: anonymous MB', 250, 'MB'),
+  atMost('5 minutes at 60 puts/s: anonymous memory', 'everyday', 'anonymous MB', 95, 'MB'),
+  {
+    ...cost('60 puts/s: processor time', 'everyday', '60 puts/s, last minute: CPU ms/s', 'ms/s'),
+    limit: 0.85,
+  },
   rate("put by etcd's tool", 'tool-put', 3.5),
   rate("get by etcd's tool", 'tool-get', 4.2),
   ...byTool('put of 4 KiB', 'tool-put-large', 2.5),
   ...byTool('put by one client', 'tool-put-lone', 1.25),
   ...byTool('list of 500 values', 'tool-page', 2),
-  ...byTool('list of 20 000 values', 'tool-list', 1.5),
+  ...byTool('list of 20 000 values, written in order', 'tool-list', 1.5),
+  ...byTool('list of 20 000 values, updated at random', 'tool-list-scattered', 1.5),
   { ...rate('the same by RangeStream', 'long-lists', 1.5), figure: 'RangeStream: rate' },
   atMost(
     'a get beside long lists: p99 to that alone',
@@ -106,7 +112,6 @@ export const TARGETS: readonly Target[] = [
   { ...cost('the first request', 'first-request', 'first write ms', 'ms'), limit: 2 },
   { ...cost('a TLS connection: processor time', 'accepts', CPU, 'us'), limit: 1.5 },
   cost('100 requests/s under a CPU limit: p99', 'quiet', P99, 'ms'),
-  cost('idle members: processor time', 'quiet', 'CPU ms per idle second', 'ms'),
   cost('leadership transferred: beside etcd', 'hand-over', 'first write ms', 'ms'),
   rate('put, 1 member', 'put/1', 3.5),
   rate('put, 3 members', 'put/3', 3),

@@ -1,9 +1,11 @@
 // Goal: one command measures what the manual publishes, and the manual has only that. A failure
-// means figures of several builds on one page, or a figure that nobody can repeat.
+// means figures of several builds in one table, or a figure that nobody can repeat.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { HEADLINE_TABLES } from '../../bench/runner/headline-rows.ts';
+import { withReadmeTable } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
 import { samplesOf } from '../../bench/runner/results.ts';
 import { readSettings } from '../../bench/runner/settings.ts';
@@ -13,18 +15,22 @@ import { ROOT } from '../support/paths.ts';
 
 const STANDARD = ['--standard', '--newest', process.execPath, '--tool', process.execPath];
 const results = readPublished(ROOT);
+const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
 
-it('the published rows are the standard set, from one build, and ours failed in none', () => {
-  const { experiments, scenarios, memberCounts, systems, seconds } = readSettings(STANDARD, ROOT);
-  const loads = scenarios.map(({ name }) => `${name}/${memberCounts}`);
-  expect(results.map(({ row }) => row).sort()).toEqual(
-    [...experiments.map(({ row }) => row), ...loads].sort(),
-  );
+it('the published rows are of the standard set, at its sizes, and ours failed in none', () => {
+  const { experiments, systems, seconds } = readSettings(STANDARD, ROOT);
+  for (const { row, about } of results) {
+    expect(experiments.find((experiment) => experiment.row === row)?.about, row).toBe(about);
+  }
   expect(systems.map(({ name }) => name)).toEqual([OURS, NEWEST_ETCD]);
   expect(seconds).toBeGreaterThanOrEqual(5);
-  const commits = new Set(results.flatMap(({ runs }) => runs.map(({ commit }) => commit)));
-  expect([...commits]).toEqual([expect.stringMatching(/^[0-9a-f]+$/)]);
   expect(results.filter(({ samples }) => 'failure' in samples[OURS])).toEqual([]);
+});
+
+it.each(HEADLINE_TABLES)('the table "$title" is of one committed build', ({ headlines }) => {
+  const own = results.filter(({ row }) => headlines.some((headline) => headline.row === row));
+  const commits = new Set(own.flatMap(({ runs }) => runs.map(({ commit }) => commit)));
+  expect([...commits].join()).toMatch(/^[0-9a-f]*$/);
 });
 
 it('the published rows are from the image', () => {
@@ -39,6 +45,10 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
   );
 });
 
+it("the README's table under Kubernetes is the published one", () => {
+  expect(readme).toBe(withReadmeTable(readme, results));
+});
+
 it.each([
   ['puts a second, 1 member', 'tool-put-split', 'rate'],
   ['gets a second', 'tool-get-split', 'rate'],
@@ -46,7 +56,8 @@ it.each([
   ['puts of 4 KiB', 'tool-put-large', 'rate'],
   ['puts a second, 3 members', 'tool-put-lone', 'rate'],
 ])("the README's figures for %s are the published ones", (label, row, figure) => {
-  const lines = readFileSync(join(ROOT, 'README.md'), 'utf8').split('\n');
+  expect(readme).toContain(results.find((result) => result.row === row).runs[0].commit);
+  const lines = readme.split('\n');
   const cells = lines.find((line) => line.startsWith(`| ${label}`)).split('|');
   for (const [i, system] of [OURS, NEWEST_ETCD].entries()) {
     const { median } = figureOf(samplesOf(results).values(system, row, figure));

@@ -1,0 +1,94 @@
+// The tables of docs/performance.md: the figures that a user decides by.
+
+import { TOOL_LOADS } from './etcd-tool.ts';
+
+export interface Headline {
+  readonly work: string;
+  readonly row: string;
+  readonly figure: string;
+  readonly unit: string;
+  /** Shown as the sum of all rounds, because a median would hide the failures of one round. */
+  readonly isCount?: true;
+}
+
+export interface HeadlineTable {
+  readonly title: string;
+  readonly headlines: readonly Headline[];
+}
+
+function headline(work: string, row: string, figure: string, unit: string): Headline {
+  return { work, row, figure, unit };
+}
+
+function kubernetes(work: string, figure: string, unit: string): Headline {
+  return headline(work, 'kubernetes', figure, unit);
+}
+
+function failures(work: string, figure: string): Headline {
+  return { ...kubernetes(`${work}, all rounds`, figure, ''), isCount: true };
+}
+
+function everyday(work: string, phase: string): Headline {
+  return headline(`processor time of 3 members, ${work}`, 'everyday', `${phase}: CPU ms/s`, 'ms/s');
+}
+
+export const UNDER_KUBERNETES: HeadlineTable = {
+  title: 'Under Kubernetes',
+  headlines: [
+    kubernetes('start of the API server on the Pods', 'API server start, s', 's'),
+    kubernetes('200 writes a second: p50', 'p50 ms', 'ms'),
+    kubernetes('200 writes a second: p99', 'p99 ms', 'ms'),
+    kubernetes('200 writes a second: p99 until the watch event', 'events: p99 ms', 'ms'),
+    kubernetes('200 writes a second: p99 during a compaction', 'compaction: p99 ms', 'ms'),
+    kubernetes(
+      'processor time of a minute with 50 Pod updates a second',
+      'Pod updates: CPU s',
+      's',
+    ),
+    kubernetes(
+      'anonymous memory of a member before the Pods',
+      'before the Pods: anonymous MB',
+      'MB',
+    ),
+    kubernetes('anonymous memory of a member with the Pods', 'with the Pods: anonymous MB', 'MB'),
+    kubernetes('mapped memory of a member with the Pods', 'with the Pods: mapped MB', 'MB'),
+    kubernetes('kill -9 of the leader: longest pause of writes', 'leader killed: pause ms', 'ms'),
+    failures('kill -9 of the leader: failed writes', 'leader killed: failed writes'),
+    failures('kill -9 of the leader: missed events', 'leader killed: missed events'),
+    failures('kill -9 of the leader: ended watches', 'leader killed: ended watches'),
+  ],
+};
+
+export const EVERYDAY: HeadlineTable = {
+  title: 'At everyday rates',
+  headlines: [
+    everyday('new and idle', 'idle, new'),
+    everyday('new, at 10 puts a second', '10 puts/s, new'),
+    everyday('first minutes at 60 puts a second', '60 puts/s, first minutes'),
+    everyday('last minute at 60 puts a second', '60 puts/s, last minute'),
+    everyday('then at 10 puts a second', '10 puts/s, warm'),
+    everyday('then idle', 'idle, warm'),
+    headline('p50 of a put, new, at 10 a second', 'everyday', '10 puts/s, new: p50 ms', 'ms'),
+    headline(
+      'p50 of a put, last minute at 60 a second',
+      'everyday',
+      '60 puts/s, last minute: p50 ms',
+      'ms',
+    ),
+    headline('anonymous memory of a member at the end', 'everyday', 'anonymous MB', 'MB'),
+  ],
+};
+
+const SINGLE_LOADS: HeadlineTable = {
+  title: 'Throughput, starts and failover',
+  headlines: [
+    ...TOOL_LOADS.map(({ about, row }) => headline(about, row, 'rate', '/s')),
+    headline('the first 1,000 puts of a new cluster, 1 client', 'first-puts', 'rate', '/s'),
+    headline('p99 at 100 requests/s, with a CPU limit of 500m', 'quiet', 'p99 ms', 'ms'),
+    headline('resident memory of an empty member', 'fresh', 'memory MB', 'MB'),
+    headline("first write after the leader's kill -9", 'leader-kill', 'first write ms', 'ms'),
+    headline('start after kill -9, 1 million keys', 'large', 'restart after a kill ms', 'ms'),
+  ],
+};
+
+export const HEADLINE_TABLES: readonly HeadlineTable[] = [UNDER_KUBERNETES, EVERYDAY, SINGLE_LOADS];
