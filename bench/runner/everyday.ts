@@ -34,7 +34,7 @@ interface Contender {
   readonly connections: readonly Connection[];
 }
 
-/** Our members get cheaper as V8 optimises their code, so the last minute is reported separately. */
+/** Our members get cheaper as V8 optimises their code, so the last minute stands alone. */
 export function phasesOf(minutes: number): Phase[] {
   return [
     { name: 'idle, new', putsPerSecond: 0, seconds: 15 },

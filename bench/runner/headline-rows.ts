@@ -25,7 +25,7 @@ function kubernetes(work: string, figure: string, unit: string): Headline {
 }
 
 function failures(work: string, figure: string): Headline {
-  return { ...kubernetes(`${work}, all rounds`, figure, ''), isCount: true };
+  return { ...kubernetes(work, figure, ''), isCount: true };
 }
 
 function everyday(work: string, phase: string): Headline {

@@ -70,7 +70,7 @@ function cellsOf({ work, figure, unit, isCount }: Headline, { samples }: RowResu
   const cell = (value?: number): string =>
     value === undefined ? '' : `${isCount ? value : short(value)} ${unit}`.trim();
   const ratio = ours !== undefined && theirs && !isCount ? (ours / theirs).toFixed(2) : '';
-  return [work, cell(ours), cell(theirs), ratio];
+  return [isCount ? `${work}, all rounds` : work, cell(ours), cell(theirs), ratio];
 }
 
 function sourcesOf({ runs, samples }: RowResult): string[] {
