@@ -14,8 +14,8 @@ const STAMP = join(ROOT, 'dist/built-from');
 const COMPILED = join(ROOT, 'dist/.tsbuildinfo');
 
 const { include } = JSON.parse(readFileSync(join(ROOT, 'tsconfig.build.json'), 'utf8'));
-/** The benchmarks import test/support. Docker's build context has neither. */
-const SOURCES = [...include, 'console', 'test/support'].filter((folder) =>
+/** The benchmarks import two folders of tests. Docker's build context has none of the three. */
+const SOURCES = [...include, 'console', 'test/support', 'test/kubernetes'].filter((folder) =>
   existsSync(join(ROOT, folder)),
 );
 const SETTINGS = ['package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
