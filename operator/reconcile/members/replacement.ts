@@ -7,7 +7,7 @@ import { normal, warning } from '../../model/action.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
 import { withoutMarks } from '../lifecycle/hibernation.ts';
 import { deletePod } from '../objects/pods.ts';
-import { haltRoll, hasFailedRoll, isOnUnprovenVersion } from '../rollout/failed-roll.ts';
+import { haltRoll, hasFailedRoll } from '../rollout/failed-roll.ts';
 import { nodeWaitOf } from '../view/node-wait.ts';
 import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import {
@@ -22,6 +22,7 @@ import {
 } from '../view/pod-problems.ts';
 import { replacementDueMs } from '../view/replacement-timer.ts';
 import { changePhase, type Step } from '../view/step.ts';
+import { isOnUnprovenVersion } from '../view/unproven-version.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
 import { canRemove } from './removal.ts';
 import { mayReplace } from './replacement-budget.ts';

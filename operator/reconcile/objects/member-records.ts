@@ -9,12 +9,12 @@ import { canonicalJson } from '../../api/hash.ts';
 import { formatTime } from '../../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../../model/action.ts';
 import { imageToRecord } from '../backups/upgrade-backup.ts';
-import { failingWith } from '../rollout/failed-roll.ts';
 import { withoutFutureTimes } from '../view/future-times.ts';
 import { isVouched } from '../view/identity.ts';
 import { REPLAY_POLL_MS } from '../view/limits.ts';
 import { containerKey, isWaiting } from '../view/pod-problems.ts';
 import { isTimerPaused, resumedSinceMs } from '../view/replacement-timer.ts';
+import { failingWith } from '../view/unproven-version.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 
 export type MemberRecord = Action & { readonly kind: 'patchMember' };
