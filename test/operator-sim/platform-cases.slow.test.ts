@@ -187,6 +187,32 @@ describe('a member whose node', () => {
     expect(says(world, 'Progressing')).toMatch(/^False RollHalted: .*Insufficient memory/);
   });
 
+  it('is the last one and has no room for its larger Pod keeps its volume until a revert', () => {
+    const world = settled();
+    const { name } = world.etcd.list.find(({ id }) => id === world.etcd.leaderId);
+    const problem =
+      'Unschedulable: 0/3 nodes are available: 1 Insufficient memory, 2 node(s) had volume node affinity conflict.';
+    const status = { phase: 'Pending', ready: false, unschedulable: true, problem };
+    const isTooLarge = (pod) => pod?.metadata.name === name && /8Gi/.test(JSON.stringify(pod.spec));
+    world.rules.checkAction = ({ kind, name: stopped }) => {
+      if (kind !== 'deletePod' || stopped !== name) return;
+      if (!world.held.delete(name)) world.held.set(name, {});
+    };
+    editObserved(world, (seen) => {
+      seen.pods = seen.pods.map((pod) =>
+        isTooLarge(pod) ? { ...pod, spec: { ...pod.spec, nodeName: undefined }, status } : pod,
+      );
+    });
+    const before = running(world);
+    edit(world, withMemory('8Gi'));
+    world.run(40 * MINUTE_MS);
+    expect(world.api.claims.has(`data-${name}`)).toBe(true);
+    expect(says(world, 'Progressing')).toMatch(`has no room, and a new member would not be placed`);
+    edit(world, withMemory('512Mi'));
+    world.run(5 * MINUTE_MS);
+    expect(running(world)).toEqual(before);
+  });
+
   it('is cordoned is not rolled', () => {
     const world = settled();
     const [name] = followers(world);

@@ -2,7 +2,7 @@
 // replacement beside another voter would turn minutes of maintenance into a lasting risk. Unless a
 // new member would be placed as well, the wait is:
 //
-//    the node is ready, but cordoned               for as long as that lasts
+//    the node is ready, but cordoned or full       for as long as that lasts
 //    it is cordoned, and down or unreadable        six times replacement.unhealthyAfter
 //    it is down, and that field is not set         three times
 //    it is deleted                                 none
@@ -12,6 +12,7 @@ import { parseTime } from '../../api/time.ts';
 import type { ObservedNode } from '../../model/observed.ts';
 import { CORDONED_NODE_WAIT_FACTOR, LAST_NODE_WAIT_FACTOR } from './limits.ts';
 import { zoneOf } from './placement.ts';
+import { isOnUnprovenVersion } from './unproven-version.ts';
 import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
 
 /** The scheduler counts the nodes by the first of its filters that refused them. */
@@ -88,7 +89,12 @@ function absenceOf(view: ClusterView, member: MemberView, pod: Pod): Absence | u
       ? absence('is cordoned', Number.POSITIVE_INFINITY)
       : absence('is cordoned and not ready', CORDONED_NODE_WAIT_FACTOR);
   }
-  if (node.isReady || view.cluster.spec.replacement?.unhealthyAfter !== undefined) return undefined;
+  if (node.isReady) {
+    // The first Pod of a roll that fits no node halts the roll instead.
+    const isFull = FULL.test(problem) && !isOnUnprovenVersion(view, member);
+    return isFull ? absence('has no room', Number.POSITIVE_INFINITY) : undefined;
+  }
+  if (view.cluster.spec.replacement?.unhealthyAfter !== undefined) return undefined;
   // A failure is repaired on time, unless it is certain that no node is free.
   const hasOtherPlace =
     view.observed.listedNodes !== 'all' || freeNodes(view, member, pod).length > 0;
