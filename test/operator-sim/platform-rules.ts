@@ -96,12 +96,12 @@ export class PlatformRules {
   }
 
   /**
-   * True if a drain is waiting to evict this member, and the operator may not read Nodes. Nothing
-   * shows the drain then, and the member is down for as long whether a roll or the drain stops it.
+   * True if the member's volume is bound to a node that is being drained, and the operator may not
+   * read Nodes. Nothing shows the drain then: a limit that docs/operator/placement.md states.
    */
   #isDrainedUnseen(name: string): boolean {
     const world = this.#world;
-    return !world.mayReadNodes && world.draining.has(world.nodeOf(name));
+    return !world.mayReadNodes && world.hasLocalDisks && world.draining.has(world.nodeOf(name));
   }
 
   #checkLeaving(name: string, reason: string | undefined): void {
