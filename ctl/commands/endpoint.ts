@@ -71,12 +71,17 @@ async function health(invocation: Invocation): Promise<void> {
   const timeout = timeoutOf(invocation);
   const list: EndpointHealth[] = [];
   await Promise.all(
-    endpoints.map((endpoint) =>
-      atEndpoint(settings, endpoint, async (client) => {
-        // Listed in response order, as in etcd's etcdctl.
-        list.push(await healthOf(client, { endpoint, settings }, timeout));
-      }),
-    ),
+    endpoints.map(async (endpoint) => {
+      const startMs = performance.now();
+      const found = await atEndpoint(settings, endpoint, (client) =>
+        healthOf(client, { endpoint, settings }, timeout),
+      ).catch((error: unknown): EndpointHealth => {
+        // etcd: an entry for which no client can be made is unhealthy, and hides no other.
+        return { endpoint, health: false, took: tookSince(startMs), error: errorText(error) };
+      });
+      // Listed in response order, as in etcd's etcdctl.
+      list.push(found);
+    }),
   );
   display.show(endpointHealthPrinter, list);
   if (list.some(({ error }) => error !== '')) throw new ExitError(Exit.error, 'unhealthy cluster');

@@ -23,8 +23,10 @@ it.each([
   expect([status, stderr]).toEqual([0, '']);
 });
 
-it('calls no list with an empty entry healthy', async () => {
-  expect(
-    (await etcdctl.run([`--endpoints=${server.endpoint},`, 'endpoint', 'health'])).status,
-  ).not.toBe(0);
+it('reports an empty entry as unhealthy, beside the health of the others', async () => {
+  const flags = [`--endpoints=${server.endpoint},`, '--command-timeout=1m'];
+  const { status, stdout, stderr } = await etcdctl.run([...flags, 'endpoint', 'health']);
+  expect(status).toBe(1);
+  expect(stdout + stderr).toContain(`${server.endpoint} is healthy`);
+  expect(stderr).toMatch(/ is unhealthy: .*bad endpoint ""/);
 });
