@@ -121,9 +121,12 @@ export class Archiver {
     this.#cancel?.();
     this.#deps.recent.onFullSegment = undefined;
     await this.#bases.stop();
-    const { scheduler, bucket } = this.#deps;
+    const { scheduler, bucket, logger } = this.#deps;
     await new Promise<void>((resolve) => {
-      const cancel = scheduler.after(STOP_MS_MAX, resolve);
+      const cancel = scheduler.after(STOP_MS_MAX, () => {
+        logger.warn('stopping before the archive has the last entries');
+        resolve();
+      });
       void this.#freshRound().then(cancel).then(resolve);
     });
     this.#isClosed = true;
@@ -172,6 +175,7 @@ export class Archiver {
       metrics.isDenied.set(0);
       this.#hasFailed = false;
     } catch (error) {
+      if (this.#isClosed) return;
       this.#hasFailed = true;
       metrics.isDenied.set(isFailure(error, 'denied') ? 1 : 0);
       metrics.failures.inc();
