@@ -194,6 +194,11 @@ export class Replacer {
     await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
     // The raft log may have recorded their snapshot, so the next start decides on them.
     await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
+    await this.discardRetired();
+  }
+
+  /** Closes and deletes the old generations at once, without waiting for their readers. */
+  async discardRetired(): Promise<void> {
     await Promise.all(
       [...this.#retiring.keys()].map((generation) => this.#generations.discard(generation)),
     );

@@ -150,8 +150,10 @@ export class RocksBackend implements Backend {
   /**
    * Deletes crash leftovers. The caller must have verified that this store matches the Raft log.
    */
-  removeLeftovers(): Promise<void> {
-    return this.#generations.removeLeftovers();
+  async removeLeftovers(): Promise<void> {
+    // A generation that this start has replaced may still be open, and creating files.
+    await this.replacer.discardRetired();
+    await this.#generations.removeLeftovers();
   }
 
   putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void {
