@@ -40,10 +40,10 @@ export class PlatformRules {
     const { api, etcd, nowMs, short } = this.#world;
     if (api.cluster?.metadata.deletionTimestamp !== undefined) return;
     if (action.kind === 'deletePod' && api.pods.has(action.name)) {
-      this.#count(
-        `deleting ${action.name} of ${podVersion(api.pods.get(action.name).metadata)}`,
-        1,
-      );
+      // The deletion after a member's removal does not repeat an earlier restart.
+      const role = etcd.list.some(({ name }) => name === action.name) ? 'member' : 'former member';
+      const version = podVersion(api.pods.get(action.name).metadata);
+      this.#count(`deleting the ${role} ${action.name} of ${version}`, 1);
       if (!etcd.healthyVoters().some(({ name }) => name === action.name)) return;
       this.checkStop(action.name, 'the operator');
       if (!this.#isDrainedUnseen(action.name)) this.#stoppedAtMs.set(action.name, nowMs);

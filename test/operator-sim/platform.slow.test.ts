@@ -24,3 +24,7 @@ it.each([70_338, 70_586])(
 it('tries the new Pod first if a quota grows long after a refusal', { timeout: 120_000 }, () => {
   runPlatformHistory(70_368);
 });
+
+it('deletes the Pod of a removed member that it had restarted', { timeout: 120_000 }, () => {
+  runPlatformHistory(202_383);
+});
