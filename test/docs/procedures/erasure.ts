@@ -44,11 +44,18 @@ for file in wal/*.wal; do cp "$file" "$file.broken"; done`);
   }
   await first.follow(BLOCKS.online, () => cluster.check());
   for (const machine of members) {
-    await machine.follow(BLOCKS.aside, async () =>
-      deepStrictEqual(await holders(machine, '/var/lib/etcd'), []),
-    );
+    await machine.follow(BLOCKS.aside, async () => {
+      // The leader may be verifying a base of the old archive, until it gets the new one.
+      const left = (await holders(machine, '/var/lib/etcd')).filter((at) => at !== 'member/verify');
+      deepStrictEqual(left, []);
+    });
   }
-  for (const machine of members) await machine.follow(BLOCKS.newArchive, () => cluster.check());
+  for (const machine of members) {
+    await machine.follow(BLOCKS.newArchive, async () => {
+      await cluster.check();
+      deepStrictEqual(await holders(machine, '/var/lib/etcd'), []);
+    });
+  }
   await until('a base in the new folder', () =>
     first.sh('etcdutl archive status --archive /mnt/archive/new'),
   );
