@@ -66,6 +66,9 @@ export const STEP_BYTES: number = 256 * 1024;
  */
 export const SLAB_BYTES: number = 16 * 1024;
 
+/** Larger byte strings get a buffer of their own, so that at most a quarter of a slab is wasted. */
+export const SLAB_PIECE_BYTES_MAX: number = SLAB_BYTES / 4;
+
 /** Shorter byte strings are compared byte by byte, which is faster than creating word views. */
 export const WORDS_FROM_BYTES = 1024;
 

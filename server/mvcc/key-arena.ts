@@ -10,9 +10,15 @@
 //   prefix "/registry/pods/shop/web-"   <- 24 shared + "a1"     /registry/pods/shop/web-a1
 //                                       <- 20 shared + "db-0"   /registry/pods/shop/db-0
 
+import { Slab } from '../../lib/base/slab.ts';
 import { ArenaBlocks, offsetOf, readWord, writeWord } from './arena-blocks.ts';
-import { ByteSlab } from './key-value.ts';
-import { PREFIX_BYTES_MAX, PREFIX_GAIN_BYTES_MIN, SUFFIX_BYTES_MAX } from './limits.ts';
+import {
+  PREFIX_BYTES_MAX,
+  PREFIX_GAIN_BYTES_MIN,
+  SUFFIX_BYTES_MAX,
+  VALUE_SLAB_BYTES,
+  VALUE_SLAB_ITEM_BYTES_MAX,
+} from './limits.ts';
 
 // Tags in a key's first byte.
 const SUFFIX = 128;
@@ -25,7 +31,7 @@ const PREFIX_HEAD_BYTES = 5;
 export class KeyArena {
   readonly #blocks: ArenaBlocks = new ArenaBlocks();
   /** For views of prefixed keys. On the shared slab, responses would keep them alive. */
-  readonly #joined: ByteSlab = new ByteSlab();
+  readonly #joined: Slab = new Slab(VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX);
   // The key that `#open` read last. Its byte i is in `#prefix` while i < `#shared`, and from there
   // at `#base + i` of its own chunk.
   #length = 0;

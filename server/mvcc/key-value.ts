@@ -3,6 +3,7 @@
 // HashKV covers these bytes, so they must be identical on every member. etcd: api/mvccpb/kv.proto.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { Slab } from '../../lib/base/slab.ts';
 import { VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX } from './limits.ts';
 
 const TAG_KEY = 0x0a;
@@ -23,30 +24,9 @@ export class CorruptRecordError extends Error {
   override readonly name: string = 'CorruptRecordError';
 }
 
-/**
- * Cuts small byte strings from shared buffers: one allocation per 64 KiB instead of one per value.
- */
-export class ByteSlab {
-  #buffer: ArrayBuffer = new ArrayBuffer(0);
-  /** Beyond the end at first: there is no buffer yet. */
-  #used: number = VALUE_SLAB_BYTES + 1;
-
-  /** `sizeBytes` zeroed bytes. */
-  take(sizeBytes: number): Uint8Array {
-    if (sizeBytes > VALUE_SLAB_ITEM_BYTES_MAX) return new Uint8Array(sizeBytes);
-    if (this.#used + sizeBytes > VALUE_SLAB_BYTES) {
-      this.#buffer = new ArrayBuffer(VALUE_SLAB_BYTES);
-      this.#used = 0;
-    }
-    const bytes = new Uint8Array(this.#buffer, this.#used, sizeBytes);
-    this.#used += sizeBytes;
-    return bytes;
-  }
-}
-
 /** Writes KeyValues. */
 export class KeyValueWriter {
-  readonly #slab: ByteSlab = new ByteSlab();
+  readonly #slab: Slab = new Slab(VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX);
 
   /** The encoded KeyValue of a put. */
   encode(
