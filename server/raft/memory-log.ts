@@ -10,6 +10,8 @@
 // Invariant: entries[i].index === baseIndex + 1 + i, and terms never go down.
 
 import { at, broken } from '../../lib/base/assert.ts';
+import { SLAB_PIECE_BYTES_MAX } from '../../lib/base/limits.ts';
+import { Slab } from '../../lib/base/slab.ts';
 import { InvalidRaftStateError } from './errors.ts';
 import type { Entry } from './types.ts';
 
@@ -27,6 +29,7 @@ export class MemoryLog {
   #baseTerm: number;
   #entries: Entry[];
   #dataBytes: number;
+  readonly #slab: Slab = new Slab();
 
   /** `entries` come from disk, so gaps and decreasing terms are errors, not assertion failures. */
   constructor(base: LogBase, entries: readonly Entry[]) {
@@ -89,9 +92,14 @@ export class MemoryLog {
     return this.#entries.slice(start, end);
   }
 
-  push(entry: Entry): void {
-    this.#entries.push(entry);
-    this.#dataBytes += entry.data.length;
+  /**
+   * Appends an entry. Small data is copied, because it arrives as a view of a buffer that also holds
+   * messages and responses, which the log would retain without counting them.
+   */
+  push({ type, term, index, data }: Entry): void {
+    const kept = data.length > SLAB_PIECE_BYTES_MAX ? data : this.#slab.copy(data);
+    this.#entries.push({ type, term, index, data: kept });
+    this.#dataBytes += data.length;
   }
 
   /** Deletes the entries from `index` on. */
