@@ -157,7 +157,7 @@ function createStore({ config, host, storage }: Opened): MvccStore {
   return new MvccStore(backend, {
     engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
     compactionBatchLimit: config.compactionBatchLimit,
-    valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
+    valueCacheBytes,
     loadedBytesMax: findMemoryBudget(config).loadedBytes,
     streamedBytesMin: findMemoryBudget(config).builtResponseBytes,
     watchSeed: host.random(2 ** 32),

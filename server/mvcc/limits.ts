@@ -51,12 +51,6 @@ export const COMPACTION_BATCH_LIMIT = 1000;
 /** Compaction hashes remembered. etcd: server/storage/mvcc/hash.go hashStorageMaxSize. */
 export const COMPACTION_HASHES_MAX = 10;
 
-/**
- * Default budget of the value cache, half for written values and half for read values. Each half
- * holds fifty thousand small values.
- */
-export const VALUE_CACHE_BYTES: number = 32 << 20;
-
 /** Slots of the value cache, a power of two; a slot costs 24 bytes. */
 export const VALUE_CACHE_SLOTS: number = 1 << 16;
 

@@ -32,7 +32,7 @@ it('stops shrinking at the minimum, and caches stop growing at 2 GiB', () => {
   expect(memoryBudgetOf(1)).toEqual({ ...memoryBudgetOf(MEMORY_LIMIT_BYTES_MIN), limitBytes: 1 });
   expect(memoryBudgetOf(2 ** 40)).toMatchObject({
     flushBytes: 64 * MIB,
-    valueCacheBytes: 32 * MIB,
+    valueCacheBytes: 8 * MIB,
     raftLogBytes: 64 * MIB,
   });
 });
