@@ -156,7 +156,6 @@ function createStore({ config, host, storage }: Opened): MvccStore {
     config.compactionSleepIntervalMs !== COMPACTION_SLEEP_INTERVAL_MS_DEFAULT;
   return new MvccStore(backend, {
     engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
-    compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes,
     loadedBytesMax: findMemoryBudget(config).loadedBytes,
     streamedBytesMin: findMemoryBudget(config).builtResponseBytes,

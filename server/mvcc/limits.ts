@@ -45,9 +45,6 @@ export const CHECKPOINT_PIECE_BYTES: number = 128 << 10;
 /** Records read from the backend at once while the index is rebuilt; about 5 ms of work. */
 export const RESTORE_BATCH_RECORDS = 2000;
 
-/** Default of --compaction-batch-limit. etcd: server/storage/mvcc/kvstore.go. */
-export const COMPACTION_BATCH_LIMIT = 1000;
-
 /** Compaction hashes remembered. etcd: server/storage/mvcc/hash.go hashStorageMaxSize. */
 export const COMPACTION_HASHES_MAX = 10;
 

@@ -15,7 +15,7 @@ import { IndexBuilder } from './index-builder.ts';
 import { type CheckpointHost, CheckpointJob, type LeaseOf } from './index-checkpoint.ts';
 import { KeyIndex } from './key-index.ts';
 import { CompactionHashes, type KeyValueHash } from './kv-hasher.ts';
-import { CHECKPOINT_SLICE_RECORDS, COMPACTION_BATCH_LIMIT } from './limits.ts';
+import { CHECKPOINT_SLICE_RECORDS } from './limits.ts';
 import { MvccStats } from './mvcc-stats.ts';
 import {
   FINISHED_COMPACT_KEY,
@@ -37,8 +37,6 @@ import { type TxnChanges, type WriteTarget, WriteTxn } from './write-txn.ts';
 export interface MvccOptions extends WatchOptions {
   /** Bytes of KeyValues kept in memory for reads; 0 for none. */
   readonly valueCacheBytes?: number | undefined;
-  /** Records a compaction slice handles. */
-  readonly compactionBatchLimit?: number;
   /** Memory for values that one request loads at once (default: no limit). */
   readonly loadedBytesMax?: number;
   /** A larger response is read from the store while it is sent (default: none is). */
@@ -50,8 +48,6 @@ export interface MvccOptions extends WatchOptions {
 export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSource, CheckpointHost {
   readonly stats: MvccStats = new MvccStats();
   readonly cache: ValueCache;
-  /** Records a compaction slice should be given. */
-  readonly compactionBatchLimit: number;
   readonly watchHub: WatchHub;
   readonly pins: RevisionPins = new RevisionPins();
   readonly loadedBytesMax: number;
@@ -79,7 +75,6 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** The store cannot be used before a restore has run. */
   constructor(backend: Backend, options: MvccOptions = {}) {
     this.cache = new ValueCache(options.valueCacheBytes ?? VALUE_CACHE_BYTES);
-    this.compactionBatchLimit = options.compactionBatchLimit ?? COMPACTION_BATCH_LIMIT;
     this.engines = options.engines ?? { compaction: 'records', hash: 'records' };
     this.loadedBytesMax = options.loadedBytesMax ?? Infinity;
     this.streamedBytesMin = options.streamedBytesMin ?? Infinity;
