@@ -34,9 +34,7 @@ abstract class FakeCall implements GrpcCall {
   readonly peer = { remoteAddress: '127.0.0.1:1', secure: false, commonName: '' };
   readonly deadlineMs: number = Number.POSITIVE_INFINITY;
   readonly startedMs = 0;
-  cancelled = false;
   readonly spareBytes: number = Number.POSITIVE_INFINITY;
-  attachment: unknown = undefined;
   /** Undefined while the call goes on. */
   ended: FakeEnd | undefined = undefined;
   /** Messages sent to the client. */
@@ -60,21 +58,12 @@ abstract class FakeCall implements GrpcCall {
     return true;
   }
 
-  binaryMetadata(): undefined {
-    return undefined;
-  }
-
-  addMetadata(): void {
-    // Nobody looks.
-  }
-
   fail(status: GrpcStatusCode, message: string): void {
     this.ended ??= { status, message };
   }
 
   stop(status: GrpcStatusCode, message: string): void {
     if (this.finished) return;
-    this.cancelled = true;
     this.fail(status, message);
     this.listenerOf()?.onCancelled(this, 'stopping');
   }
@@ -82,7 +71,6 @@ abstract class FakeCall implements GrpcCall {
   /** The client gives up. */
   cancel(): void {
     if (this.finished) return;
-    this.cancelled = true;
     this.ended = { status: 1, message: 'gone' };
     this.listenerOf()?.onCancelled(this, 'cancelled');
   }

@@ -12,7 +12,7 @@ import { FIRST_WINDOW_BYTES } from '../../http2/limits.ts';
 import type { DelayedCall } from './delayed-calls.ts';
 import { GATED_WRITE_BYTES_MIN, MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MessageReader } from './message-reader.ts';
-import { OK_TRAILERS, prefixOf, ServerCall } from './server-call.ts';
+import { OK_TRAILERS, PLAIN_HEADERS, prefixOf, ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
 import type {
   CallContent,
@@ -232,8 +232,7 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
     if (this.finished || !this.isSendable(bytes.length)) return;
     this.record?.onResponse(bytes);
     this.countSent(bytes.length);
-    const headers = this.responseHeaders();
-    this.stream.sendUnary(headers, prefixOf(bytes.length), bytes, OK_TRAILERS);
+    this.stream.sendUnary(PLAIN_HEADERS, prefixOf(bytes.length), bytes, OK_TRAILERS);
     this.#end();
   }
 

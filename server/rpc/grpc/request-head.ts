@@ -56,7 +56,7 @@ export function judgeHead(head: RequestHead, tables: MethodTables): JudgedHead {
     if (name === 'content-type') contentType = field[1];
     else if (name === 'grpc-timeout') timeout = field[1] === '' ? '?' : field[1];
     else if (name === 'grpc-encoding') encoding = field[1];
-    else if (name.endsWith('-bin') && decodeBinaryValue(field[1]) === undefined) {
+    else if (name.endsWith('-bin') && !isBinaryValue(field[1])) {
       malformedBinary = refuseBinary(name, field[1]);
     }
   }
@@ -95,12 +95,10 @@ export function maybeField(head: RequestHead, name: string): string | undefined 
   return undefined;
 }
 
-/** Decodes a -bin value (base64, padded or not). Returns undefined if it is invalid. */
-export function decodeBinaryValue(value: string): Uint8Array | undefined {
-  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(value)) return undefined;
-  const unpadded = value.replace(/=+$/, '');
-  if (unpadded.length % 4 === 1) return undefined;
-  return Buffer.from(unpadded, 'base64');
+/** Whether a -bin value is base64, padded or not. */
+function isBinaryValue(value: string): boolean {
+  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(value)) return false;
+  return value.replace(/=+$/, '').length % 4 !== 1;
 }
 
 function refuse(httpStatus: string, status: GrpcStatusCode, message: string): JudgedHead {

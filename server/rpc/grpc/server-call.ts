@@ -25,7 +25,7 @@ import {
 } from './limits.ts';
 import { type FeedFailure, MessageFeed } from './message-feed.ts';
 import { MessageReader } from './message-reader.ts';
-import { decodeBinaryValue, type MethodEntry, maybeField } from './request-head.ts';
+import { type MethodEntry, maybeField } from './request-head.ts';
 import { encodeGrpcMessage } from './status-message.ts';
 import type {
   AnyCall,
@@ -87,8 +87,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   readonly deadlineMs: number;
   readonly startedMs: number;
   finished = false;
-  cancelled = false;
-  attachment: unknown = undefined;
   account: CallAccount | undefined = undefined;
   record: CallRecord | undefined = undefined;
   checkAccess: GrpcCall['checkAccess'] = undefined;
@@ -106,7 +104,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected readonly encoding: string;
   protected reader: MessageReader | undefined = undefined;
   protected headersSent = false;
-  protected extra: HeaderField[] | undefined = undefined;
   /** The feed that sends a large message. It can outlive a unary call. */
   protected feed: MessageFeed | undefined = undefined;
   /** Operations to run once the feed has finished. */
@@ -172,16 +169,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return maybeField(this.head, name);
   }
 
-  binaryMetadata(name: string): Uint8Array | undefined {
-    const value = maybeField(this.head, name);
-    return value === undefined ? undefined : decodeBinaryValue(value);
-  }
-
-  addMetadata(name: string, value: string): void {
-    if (this.extra === undefined) this.extra = [];
-    this.extra.push([name, value]);
-  }
-
   fail(status: GrpcStatusCode, message: string, details: Uint8Array = EMPTY_BYTES): void {
     if (this.finished) return;
     const fields: HeaderField[] = this.headersSent ? [] : [STATUS_FIELD, CONTENT_TYPE_FIELD];
@@ -190,7 +177,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       const text = Buffer.from(details.buffer, details.byteOffset, details.length);
       fields.push(['grpc-status-details-bin', text.toString('base64')]);
     }
-    if (this.extra !== undefined) fields.push(...this.extra);
     this.#sendLast(fields);
     this.finish(status);
   }
@@ -222,7 +208,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   onDeadline(): void {
     if (this.finished) return;
     const listener = this.listenerOf();
-    this.cancelled = true;
     this.fail(GrpcStatus.deadlineExceeded, 'context deadline exceeded');
     listener?.onCancelled(this, 'deadline');
   }
@@ -231,7 +216,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   stop(status: GrpcStatusCode, message: string): void {
     if (this.finished) return;
     const listener = this.listenerOf();
-    this.cancelled = true;
     this.fail(status, message);
     listener?.onCancelled(this, 'stopping');
   }
@@ -239,7 +223,6 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected cancel(status: GrpcStatusCode, reason: CancelReason): void {
     if (this.finished) return;
     const listener = this.listenerOf();
-    this.cancelled = true;
     this.finish(status);
     listener?.onCancelled(this, reason);
   }
@@ -329,7 +312,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
 
   protected sendPrefix(sizeBytes: number): boolean {
     this.countSent(sizeBytes);
-    if (!this.headersSent) this.stream.sendHeaders(this.responseHeaders(), false);
+    if (!this.headersSent) this.stream.sendHeaders(PLAIN_HEADERS, false);
     this.headersSent = true;
     return this.stream.sendPrefixed(prefixOf(sizeBytes), EMPTY_BYTES, false);
   }
@@ -406,7 +389,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     this.countSent(bytes.length);
     if (!this.headersSent) {
       this.headersSent = true;
-      this.stream.sendHeaders(this.responseHeaders(), false);
+      this.stream.sendHeaders(PLAIN_HEADERS, false);
     }
     return this.stream.sendPrefixed(prefixOf(bytes.length), bytes, false);
   }
@@ -424,21 +407,13 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       this.#sendLater(() => this.end());
       return;
     }
-    if (!this.headersSent) this.#sendLast([...this.responseHeaders(), OK_FIELD]);
-    else this.#sendLast(this.extra === undefined ? OK_TRAILERS : [OK_FIELD, ...this.extra]);
+    if (!this.headersSent) this.#sendLast([...PLAIN_HEADERS, OK_FIELD]);
+    else this.#sendLast(OK_TRAILERS);
     this.finish(GrpcStatus.ok);
   }
 
   protected newReader(): MessageReader {
     return new MessageReader(this.server.messageBytesMax);
-  }
-
-  /** Returns the response headers. Metadata added afterwards is sent in the trailers. */
-  protected responseHeaders(): readonly HeaderField[] {
-    if (this.extra === undefined) return PLAIN_HEADERS;
-    const fields = [...PLAIN_HEADERS, ...this.extra];
-    this.extra = undefined;
-    return fields;
   }
 
   #sendLast(fields: readonly HeaderField[]): void {

@@ -81,8 +81,6 @@ export interface GrpcCall {
   readonly startedMs: number;
   /** True once nothing more can be sent: answered, failed, cancelled or timed out. */
   readonly finished: boolean;
-  /** True when the peer, the deadline or the connection ended the call before the handler did. */
-  readonly cancelled: boolean;
   /** The largest response that may be built in memory now. Infinity until the pool is half full. */
   readonly spareBytes: number;
   /**
@@ -92,8 +90,6 @@ export interface GrpcCall {
   reserve(sizeBytes: number, onRoom: () => void): boolean;
   /** Creates the hold that the rows of this call's read are charged to. */
   openRows(): Hold;
-  /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
-  attachment: unknown;
   /** Undefined while authentication is off. */
   readonly account: CallAccount | undefined;
   /**
@@ -110,13 +106,6 @@ export interface GrpcCall {
    * text here.
    */
   metadata(name: string): string | undefined;
-  /** First value of a -bin field, decoded; undefined when absent or not base64. */
-  binaryMetadata(name: string): Uint8Array | undefined;
-  /**
-   * Adds to the headers (before the first message) or, later, to the trailers. Values of names
-   * ending in -bin must be base64 already.
-   */
-  addMetadata(name: string, value: string): void;
   /**
    * Ends the call with a status other than OK, after everything sent before. `details` is the
    * encoded google.rpc.Status for grpc-status-details-bin. Does nothing on a finished call.
