@@ -255,15 +255,6 @@ export class PeerTransport {
     }
   }
 
-  /** For tests: drops stream traffic to and from this peer until `resume`. */
-  pause(id: MemberId): void {
-    this.#peers.get(id)?.pause();
-  }
-
-  resume(id: MemberId): void {
-    this.#peers.get(id)?.resume();
-  }
-
   get isSuspended(): boolean {
     return this.#isSuspended;
   }

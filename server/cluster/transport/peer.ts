@@ -22,7 +22,6 @@ export class Peer {
   readonly #readers: Readonly<Record<StreamKind, StreamReader>>;
   readonly #pipeline: Pipeline;
   #prober: Prober;
-  #isPaused = false;
   #hasDropped = false;
   #hasDroppedSnapshot = false;
 
@@ -63,7 +62,6 @@ export class Peer {
 
   /** Queues `message` for the next `flush`. */
   send(message: Message): void {
-    if (this.#isPaused) return;
     if (message.type === MessageType.snap) {
       if (!this.#snapshots.send(this.#context, message)) this.#dropped(message, 'sendMsgSnap');
       return;
@@ -104,16 +102,6 @@ export class Peer {
     this.#prober.stop();
     this.#prober = new Prober(this.#context);
     this.#prober.start();
-  }
-
-  pause(): void {
-    this.#isPaused = true;
-    for (const reader of Object.values(this.#readers)) reader.pause();
-  }
-
-  resume(): void {
-    this.#isPaused = false;
-    for (const reader of Object.values(this.#readers)) reader.resume();
   }
 
   stop(): void {

@@ -61,7 +61,6 @@ export class StreamReader {
   #resting: IncomingMessage | undefined = undefined;
   /** The timer that resumes reading. */
   #rest: NodeJS.Timeout | undefined = undefined;
-  #isPaused = false;
   #isStopped = false;
 
   /** `onSilent` is called when a stream that was established has gone silent. */
@@ -102,15 +101,6 @@ export class StreamReader {
     const lastIndex = reject ? this.#lastIndex : index;
     const pauseMs = this.#pace?.settled(lastIndex, this.#peer.clock.monotonicMs());
     if (pauseMs !== undefined) this.#readOnAfter(pauseMs);
-  }
-
-  /** For tests: drops incoming messages until `resume`. */
-  pause(): void {
-    this.#isPaused = true;
-  }
-
-  resume(): void {
-    this.#isPaused = false;
   }
 
   /**
@@ -320,7 +310,7 @@ export class StreamReader {
     while (this.#request === request) {
       const message = this.#next(request, decoder);
       if (message === undefined) return;
-      if (this.#isPaused || isLinkHeartbeat(message)) continue;
+      if (isLinkHeartbeat(message)) continue;
       this.#lastIndex = message.entries.at(-1)?.index ?? this.#lastIndex;
       this.#peer.inbox.acceptFromStream(message);
     }

@@ -386,24 +386,6 @@ async function askForStream(member: TestMember, path: string): Promise<Socket> {
   return socket;
 }
 
-describe('pause', () => {
-  it('loses messages both ways until resume', async () => {
-    const [a, b] = await startPair();
-    b.transport.pause(1n);
-    a.transport.send([heartbeat(1)]);
-    a.transport.pause(2n);
-    a.transport.send([heartbeat(2)]);
-    a.transport.resume(2n);
-    a.transport.send([heartbeat(3)]);
-    b.transport.resume(1n);
-    await until(() => {
-      a.transport.send([heartbeat(4)]);
-      return b.raft.messages.length > 0;
-    });
-    expect(b.raft.messages.every((item) => item.commit !== 2)).toBe(true);
-  });
-});
-
 describe('logs and metrics', () => {
   it('count what etcd counts', async () => {
     const [a, b] = await startPair();
