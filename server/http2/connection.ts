@@ -2,7 +2,7 @@
 // StreamTable handles streams and Sender handles output. Every close passes through #end, so a
 // connection is always in one of these states:
 //
-//   preface --24 bytes--> first SETTINGS -> open --goAway(true)--> announced
+//   preface --24 bytes--> first SETTINGS -> open -----goAway-----> announced
 //      |                        |            |                        |  ping answered, or 5 ticks
 //      |                        |            |                        v
 //      |                        |            |                     draining --last stream--> closed
@@ -133,14 +133,9 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   /**
-   * Closes the connection. If `graceful`, asks the peer to open no more streams, serves requests in
-   * flight and closes after the last. Otherwise aborts open streams and closes now.
+   * Asks the peer to open no more streams, serves requests in flight and closes after the last.
    */
-  goAway(graceful: boolean): void {
-    if (!graceful) {
-      this.goAwayNow(ErrorCode.noError, '');
-      return;
-    }
+  goAway(): void {
     if (this.#phase >= Phase.announced) return;
     if (this.#phase !== Phase.open) {
       this.#end(ErrorCode.noError, 'closed before it was used', true);

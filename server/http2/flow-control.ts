@@ -14,11 +14,6 @@ export class ReceiveWindow {
     this.#available = capacityBytes;
   }
 
-  /** Bytes the peer may still send. */
-  get available(): number {
-    return this.#available;
-  }
-
   /** Accounts for received bytes. Returns false if they exceed the window. */
   take(sizeBytes: number): boolean {
     if (sizeBytes > this.#available) return false;

@@ -26,9 +26,6 @@ export class PeerSettings {
   headerTableBytes: number = HEADER_TABLE_BYTES;
   initialWindowBytes: number = DEFAULT_WINDOW_BYTES;
   payloadBytesMax: number = DEFAULT_PAYLOAD_BYTES_MAX;
-  /** The peer's limits as a server. Used only in the client role. */
-  concurrentStreamsMax = 0xffff_ffff;
-  headerListBytesMax = 0xffff_ffff;
 
   /** Applies a payload in order. Returns the error code for the first illegal value, or noError. */
   apply(bytes: Uint8Array, start: number, end: number): number {
@@ -49,9 +46,6 @@ export class PeerSettings {
       case SettingId.enablePush:
         if (value > 1) return ErrorCode.protocolError;
         break;
-      case SettingId.maxConcurrentStreams:
-        this.concurrentStreamsMax = value;
-        break;
       case SettingId.initialWindowSize:
         if (value > WINDOW_BYTES_MAX) return ErrorCode.flowControlError;
         this.initialWindowBytes = value;
@@ -62,11 +56,8 @@ export class PeerSettings {
         }
         this.payloadBytesMax = value;
         break;
-      case SettingId.maxHeaderListSize:
-        this.headerListBytesMax = value;
-        break;
       default:
-        // Unknown settings must be ignored.
+        // Unknown settings must be ignored. The peer's limits on streams and headers are not used.
         break;
     }
     return ErrorCode.noError;

@@ -92,7 +92,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
 
   /** Announces the end; the connection closes once its streams are done. */
   drain(): void {
-    this.#engine.goAway(true);
+    this.#engine.goAway();
   }
 
   /** Once a second. */

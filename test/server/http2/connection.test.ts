@@ -482,7 +482,7 @@ describe('the end', () => {
   it('drains: announces, serves what is on its way, then closes after the last stream', () => {
     const peer = Peer.opened();
     peer.request(1, true);
-    peer.connection.goAway(true);
+    peer.connection.goAway();
     const [goAway, ping] = peer.takeAll();
     expect([...(goAway?.payload ?? [])].slice(0, 4)).toEqual(uint32(2 ** 31 - 1));
     peer.request(3, true);
@@ -499,7 +499,7 @@ describe('the end', () => {
 
   it('does not wait for ever for the ping of a drain', () => {
     const peer = Peer.opened();
-    peer.connection.goAway(true);
+    peer.connection.goAway();
     for (let i = 0; i < 5; i++) peer.connection.tick();
     expect(peer.closeCode).toBe(ErrorCode.noError);
   });
@@ -511,9 +511,6 @@ describe('the end', () => {
     expect(peer.seen.get(1)?.aborted).toBe(ErrorCode.enhanceYourCalm);
     const [goAway] = peer.takeAll();
     expect(new TextDecoder().decode(goAway?.payload.subarray(8))).toBe('too_many_pings');
-    const other = Peer.opened();
-    other.connection.goAway(false);
-    expect(other.closeCode).toBe(ErrorCode.noError);
   });
 
   it('serves the open streams of a client that goes away, unless it names an error', () => {

@@ -137,7 +137,7 @@ it('drains in two steps while a request is open', async () => {
   const wentAway = new Promise<void>((resolve) => session.on('goaway', () => resolve()));
   const answer = ask(session, '/slow', EMPTY);
   while (waiting.length === 0) await new Promise((resolve) => setImmediate(resolve));
-  connections[0]?.goAway(true);
+  connections[0]?.goAway();
   await wentAway;
   waiting[0]?.sendUnary(RESPONSE_HEADERS, EMPTY, patterned(10), TRAILERS_OK);
   expect((await answer).body.length).toBe(10);
