@@ -28,11 +28,6 @@ export class KeyRanges {
     for (const { key, rangeEnd } of usable) this.#add(key, endOf(key, rangeEnd));
   }
 
-  /** The number of intervals after merging. */
-  get count(): number {
-    return this.#begins.length;
-  }
-
   /** Ascending; an empty end means that there is none. */
   list(): (readonly [begin: Uint8Array, end: Uint8Array])[] {
     return this.#begins.map((begin, i) => [begin, this.#ends[i] ?? NO_END]);

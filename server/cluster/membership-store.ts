@@ -119,20 +119,6 @@ export class MembershipStore {
     return this.#members.get(this.localId)?.isLearner ?? false;
   }
 
-  /** The peer URLs of all members, sorted. */
-  peerUrls(): readonly string[] {
-    return this.members()
-      .flatMap((member) => member.peerUrls)
-      .sort();
-  }
-
-  /** The client URLs of all members, sorted. */
-  clientUrls(): readonly string[] {
-    return this.members()
-      .flatMap((member) => member.clientUrls)
-      .sort();
-  }
-
   /** major.minor.patch; undefined before the first decision. */
   get clusterVersion(): string | undefined {
     return this.#clusterVersion;

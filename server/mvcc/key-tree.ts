@@ -49,7 +49,6 @@ export class KeyTree {
   #height = 0;
   #size = 0;
   #live = 0;
-  #version = 0;
   // The path to the last key searched: nodes and slots from the root down. Level #height is the
   // leaf.
   readonly #pathNode: Uint32Array = new Uint32Array(TREE_HEIGHT_MAX);
@@ -75,11 +74,6 @@ export class KeyTree {
   /** Keys that are not deleted. */
   get liveCount(): number {
     return this.#live;
-  }
-
-  /** Changes whenever keys enter or leave the tree: a walk that paused must then seek again. */
-  get version(): number {
-    return this.#version;
   }
 
   /** The entry id of `key`, or 0. Leaves the path at the place where the key is or belongs. */
@@ -189,7 +183,6 @@ export class KeyTree {
   insertAtPath(id: number): void {
     const level = this.#height;
     const leaf = this.#pathNode[level] as number;
-    this.#version++;
     this.#size++;
     this.#live++;
     this.#addLiveOnPath(1);
@@ -219,7 +212,6 @@ export class KeyTree {
     const level = this.#height;
     const leaf = this.#pathNode[level] as number;
     this.#leaves.removeSlot(leaf, this.#pathSlot[level] as number);
-    this.#version++;
     this.#size--;
     if (level > 0 && this.#leaves.count(leaf) < MERGE_BELOW) this.#shrinkLeaf(leaf);
   }

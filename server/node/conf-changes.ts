@@ -10,7 +10,6 @@ import type { Caller } from './proposals.ts';
 export type ConfChangeDone = (error: EtcdError | undefined) => void;
 
 interface Waiter {
-  readonly change: ConfChange;
   readonly data: Uint8Array;
   readonly deadlineMs: number;
   readonly done: ConfChangeDone;
@@ -42,7 +41,7 @@ export class ConfChanges {
       return;
     }
     const data = encodeConfChange(change);
-    this.#waiters.set(change.id, { change, data, deadlineMs, done, caller, isProposed: false });
+    this.#waiters.set(change.id, { data, deadlineMs, done, caller, isProposed: false });
   }
 
   /**

@@ -64,8 +64,6 @@ export interface Services {
   readonly tenancy: Tenancy;
   /** Undefined without --audit-log-path. */
   readonly auditor: Auditor | undefined;
-  /** The JSON form of the API; undefined without --enable-grpc-gateway. */
-  readonly gateway: Gateway | undefined;
   /** Starts serving clients: enables the gateway and lets readiness probes succeed. */
   serve(): void;
   /** Stops collecting process metrics. */
@@ -228,7 +226,6 @@ function createHttp(
     processMetrics,
   });
   return {
-    gateway,
     http: createHttpHandler(httpPorts, httpOptions(config)),
     metricsHttp: createMetricsHandler(httpPorts),
     serve: () => {

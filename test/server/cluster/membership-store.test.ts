@@ -84,7 +84,12 @@ describe('conf changes', () => {
       kind: 'updated',
       member: updated,
     });
-    expect(membership.peerUrls()).toEqual(['http://m2:2380', 'http://x:1']);
+    expect(
+      membership
+        .members()
+        .flatMap(({ peerUrls }) => peerUrls)
+        .sort(),
+    ).toEqual(['http://m2:2380', 'http://x:1']);
     expect(membership.applyConfChange(remove(2n))).toEqual({ kind: 'removed', id: 2n });
     expect(membership.member(2n)).toBeUndefined();
     expect(membership.isRemoved(2n)).toBe(true);
@@ -162,7 +167,7 @@ describe('other facts', () => {
     expect(membership.setAttributes(1n, attributes)).toBe(true);
     expect(membership.setAttributes(2n, attributes)).toBe(false);
     expect(membership.member(1n)).toEqual({ ...voter(1n), ...attributes });
-    expect(membership.clientUrls()).toEqual(['http://c:2379']);
+    expect(membership.members().flatMap(({ clientUrls }) => clientUrls)).toEqual(['http://c:2379']);
     expect(membership.applyConfChange(update(1n, ['http://x:1']))).toMatchObject({
       member: attributes,
     });
