@@ -32,7 +32,7 @@ import { requireAdmin, unlessOutdated } from './access.ts';
 import { type AuthenticateDeps, authenticate, passwordClient } from './authenticate.ts';
 import type { GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderFields } from './response-header.ts';
-import { failCall } from './status.ts';
+import { failCall, unary } from './status.ts';
 
 /** Encodes an apply result as a response. */
 type Encode = (header: ResponseHeaderFields, answer: AuthAnswer) => Uint8Array;
@@ -52,10 +52,7 @@ export function createAuthService(deps: AuthenticateDeps): ServiceTable {
       changed(encodeAuthDisableResponse),
     ),
     '/etcdserverpb.Auth/AuthStatus': through(PayloadField.authStatus, encodeStatus),
-    '/etcdserverpb.Auth/Authenticate': {
-      kind: 'unary',
-      handle: (call) => authenticate(deps, call),
-    },
+    '/etcdserverpb.Auth/Authenticate': unary((call) => authenticate(deps, call)),
     ...userMethods(deps, through),
     ...roleMethods(through),
   };
@@ -65,7 +62,7 @@ type Through = (field: PayloadFieldNumber, encode: Encode) => GrpcMethod;
 
 function userMethods(deps: AuthenticateDeps, through: Through): ServiceTable {
   return {
-    '/etcdserverpb.Auth/UserAdd': { kind: 'unary', handle: (call) => addUser(deps, call) },
+    '/etcdserverpb.Auth/UserAdd': unary((call) => addUser(deps, call)),
     '/etcdserverpb.Auth/UserGet': through(PayloadField.authUserGet, (header, answer) =>
       encodeAuthUserGetResponse({ header, roles: namesOf(answer) }),
     ),
@@ -76,10 +73,7 @@ function userMethods(deps: AuthenticateDeps, through: Through): ServiceTable {
       PayloadField.authUserDelete,
       changed(encodeAuthUserDeleteResponse),
     ),
-    '/etcdserverpb.Auth/UserChangePassword': {
-      kind: 'unary',
-      handle: (call) => changePassword(deps, call),
-    },
+    '/etcdserverpb.Auth/UserChangePassword': unary((call) => changePassword(deps, call)),
     '/etcdserverpb.Auth/UserGrantRole': through(
       PayloadField.authUserGrantRole,
       changed(encodeAuthUserGrantRoleResponse),
@@ -150,35 +144,27 @@ function propose(
 
 /** Hashes before proposing, so that all members store the same hash and the log has no password. */
 function addUser(deps: AuthenticateDeps, call: UnaryCall): void {
-  try {
-    const { name, password, options } = decodeAuthUserAddRequest(call.message);
-    const add = (hashedPassword: string): void => {
-      const raw = encodeAuthUserAddRequest({ name, password: '', options, hashedPassword });
-      const encode = changed(encodeAuthUserAddResponse);
-      propose(deps, call, { field: PayloadField.authUserAdd, raw, encode });
-    };
-    if (options?.noPassword === true) add('');
-    else hashThen(deps, call, password, add);
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { name, password, options } = decodeAuthUserAddRequest(call.message);
+  const add = (hashedPassword: string): void => {
+    const raw = encodeAuthUserAddRequest({ name, password: '', options, hashedPassword });
+    const encode = changed(encodeAuthUserAddResponse);
+    propose(deps, call, { field: PayloadField.authUserAdd, raw, encode });
+  };
+  if (options?.noPassword === true) add('');
+  else hashThen(deps, call, password, add);
 }
 
 /** etcd: with an empty password, the client's hashedPassword is passed on unchanged. */
 function changePassword(deps: AuthenticateDeps, call: UnaryCall): void {
-  try {
-    const request = decodeAuthUserChangePasswordRequest(call.message);
-    const { name, password } = request;
-    const change = (hashedPassword: string): void => {
-      const raw = encodeAuthUserChangePasswordRequest({ name, password: '', hashedPassword });
-      const encode = changed(encodeAuthUserChangePasswordResponse);
-      propose(deps, call, { field: PayloadField.authUserChangePassword, raw, encode });
-    };
-    if (password === '') change(request.hashedPassword);
-    else hashThen(deps, call, password, change);
-  } catch (error) {
-    failCall(call, error);
-  }
+  const request = decodeAuthUserChangePasswordRequest(call.message);
+  const { name, password } = request;
+  const change = (hashedPassword: string): void => {
+    const raw = encodeAuthUserChangePasswordRequest({ name, password: '', hashedPassword });
+    const encode = changed(encodeAuthUserChangePasswordResponse);
+    propose(deps, call, { field: PayloadField.authUserChangePassword, raw, encode });
+  };
+  if (password === '') change(request.hashedPassword);
+  else hashThen(deps, call, password, change);
 }
 
 /** etcd hashes first and checks permission afterwards. We hash only for authorized callers. */

@@ -57,21 +57,17 @@ export interface AuthenticateDeps {
 }
 
 export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
-  try {
-    const { name, password } = decodeAuthenticateRequest(call.message);
-    const login = new LoginCall(deps, call, name, password);
-    deps.proposer.readIndex({
-      // etcd: read.go waits for a lagging member without a timeout. clientv3 does not retry a login
-      // that has timed out, and closes the watches that needed it.
-      patientCall: isClientV3(call) ? call : undefined,
-      onReadable: (error) => {
-        if (error === undefined) login.check();
-        else failCall(call, error);
-      },
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { name, password } = decodeAuthenticateRequest(call.message);
+  const login = new LoginCall(deps, call, name, password);
+  deps.proposer.readIndex({
+    // etcd: read.go waits for a lagging member without a timeout. clientv3 does not retry a login
+    // that has timed out, and closes the watches that needed it.
+    patientCall: isClientV3(call) ? call : undefined,
+    onReadable: (error) => {
+      if (error === undefined) login.check();
+      else failCall(call, error);
+    },
+  });
 }
 
 class LoginCall {

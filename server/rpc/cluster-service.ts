@@ -19,7 +19,7 @@ import type { Caller } from '../node/proposals.ts';
 import { type CallAccess, requireAdmin, requireUser } from './access.ts';
 import type { ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderFields, ResponseHeaderWriter } from './response-header.ts';
-import { failCall } from './status.ts';
+import { failCall, unary } from './status.ts';
 
 type Members = readonly Member[];
 
@@ -56,31 +56,25 @@ export interface ClusterServiceDeps {
 export function createClusterService(deps: ClusterServiceDeps): ServiceTable {
   const { cluster } = deps;
   return {
-    '/etcdserverpb.Cluster/MemberList': { kind: 'unary', handle: (call) => list(deps, call) },
-    '/etcdserverpb.Cluster/MemberAdd': { kind: 'unary', handle: (call) => add(deps, call) },
-    '/etcdserverpb.Cluster/MemberRemove': {
-      kind: 'unary',
-      handle: (call) =>
-        change(deps, call, encodeMemberRemoveResponse, (done) =>
-          cluster.remove(decodeMemberRemoveRequest(call.message).id, done, call),
-        ),
-    },
-    '/etcdserverpb.Cluster/MemberUpdate': {
-      kind: 'unary',
-      handle: (call) =>
-        change(deps, call, encodeMemberUpdateResponse, (done) => {
-          const { id, peerUrls } = decodeMemberUpdateRequest(call.message);
-          cluster.update(id, peerUrls, done, call);
-        }),
-    },
-    '/etcdserverpb.Cluster/MemberPromote': {
-      kind: 'unary',
-      handle: (call) =>
-        change(deps, call, encodeMemberPromoteResponse, (done) => {
-          const { id } = decodeMemberPromoteRequest(call.message);
-          cluster.promote(id, call.metadata('token') ?? call.metadata('authorization') ?? '', done);
-        }),
-    },
+    '/etcdserverpb.Cluster/MemberList': unary((call) => list(deps, call)),
+    '/etcdserverpb.Cluster/MemberAdd': unary((call) => add(deps, call)),
+    '/etcdserverpb.Cluster/MemberRemove': unary((call) =>
+      change(deps, call, encodeMemberRemoveResponse, (done) =>
+        cluster.remove(decodeMemberRemoveRequest(call.message).id, done, call),
+      ),
+    ),
+    '/etcdserverpb.Cluster/MemberUpdate': unary((call) =>
+      change(deps, call, encodeMemberUpdateResponse, (done) => {
+        const { id, peerUrls } = decodeMemberUpdateRequest(call.message);
+        cluster.update(id, peerUrls, done, call);
+      }),
+    ),
+    '/etcdserverpb.Cluster/MemberPromote': unary((call) =>
+      change(deps, call, encodeMemberPromoteResponse, (done) => {
+        const { id } = decodeMemberPromoteRequest(call.message);
+        cluster.promote(id, call.metadata('token') ?? call.metadata('authorization') ?? '', done);
+      }),
+    ),
   };
 }
 
@@ -95,34 +89,26 @@ function list(deps: ClusterServiceDeps, call: UnaryCall): void {
       failCall(call, refusal);
     }
   };
-  try {
-    const { linearizable } = decodeMemberListRequest(call.message);
-    if (linearizable) deps.proposer.readIndex({ onReadable: respond });
-    else respond(undefined);
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { linearizable } = decodeMemberListRequest(call.message);
+  if (linearizable) deps.proposer.readIndex({ onReadable: respond });
+  else respond(undefined);
 }
 
 function add(deps: ClusterServiceDeps, call: UnaryCall): void {
-  try {
-    const { peerUrls, isLearner } = decodeMemberAddRequest(call.message);
-    // etcd: URLs are validated before permissions.
-    deps.cluster.checkUrls(peerUrls);
-    requireAdmin(deps.access, call);
-    const answer: Parameters<ClusterPort['add']>[2] = (result) => {
-      if (isEtcdError(result)) {
-        failCall(call, result);
-        return;
-      }
-      const { member, members } = result;
-      const response = { header: headerOf(deps), member, members: [...members] };
-      call.respondBytes(encodeMemberAddResponse(response));
-    };
-    deps.cluster.add(peerUrls, isLearner, answer, call);
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { peerUrls, isLearner } = decodeMemberAddRequest(call.message);
+  // etcd: URLs are validated before permissions.
+  deps.cluster.checkUrls(peerUrls);
+  requireAdmin(deps.access, call);
+  const answer: Parameters<ClusterPort['add']>[2] = (result) => {
+    if (isEtcdError(result)) {
+      failCall(call, result);
+      return;
+    }
+    const { member, members } = result;
+    const response = { header: headerOf(deps), member, members: [...members] };
+    call.respondBytes(encodeMemberAddResponse(response));
+  };
+  deps.cluster.add(peerUrls, isLearner, answer, call);
 }
 
 /** Runs a change and responds with the resulting member list. */
@@ -132,15 +118,11 @@ function change(
   encode: (response: { header: ResponseHeaderFields; members: Member[] }) => Uint8Array,
   run: (done: (result: Members | EtcdError) => void) => void,
 ): void {
-  try {
-    requireAdmin(deps.access, call);
-    run((result) => {
-      if (isEtcdError(result)) failCall(call, result);
-      else call.respondBytes(encode({ header: headerOf(deps), members: [...result] }));
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  requireAdmin(deps.access, call);
+  run((result) => {
+    if (isEtcdError(result)) failCall(call, result);
+    else call.respondBytes(encode({ header: headerOf(deps), members: [...result] }));
+  });
 }
 
 /** etcd: the Cluster service leaves the revision out. */

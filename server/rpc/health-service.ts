@@ -8,7 +8,7 @@ import {
   ServingStatus as Status,
 } from '../../lib/proto/gen/health.ts';
 import type { SendingCall, ServerStreamCall, ServiceTable, UnaryCall } from './grpc/types.ts';
-import { failCall } from './status.ts';
+import { failCall, unary } from './status.ts';
 
 /** The member's serving status. Watchers are notified of each change. */
 export class HealthState {
@@ -37,7 +37,7 @@ export class HealthState {
 
 export function createHealthService(state: HealthState): ServiceTable {
   return {
-    '/grpc.health.v1.Health/Check': { kind: 'unary', handle: (call) => check(state, call) },
+    '/grpc.health.v1.Health/Check': unary((call) => check(state, call)),
     '/grpc.health.v1.Health/Watch': {
       kind: 'serverStream',
       handle: (call) => watch(state, call),
@@ -50,13 +50,9 @@ function statusBytes(serving: boolean): Uint8Array {
 }
 
 function check(state: HealthState, call: UnaryCall): void {
-  try {
-    const { service } = decodeHealthCheckRequest(call.message);
-    if (service !== '') call.fail(GrpcStatus.notFound, 'unknown service');
-    else call.respondBytes(statusBytes(state.serving));
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { service } = decodeHealthCheckRequest(call.message);
+  if (service !== '') call.fail(GrpcStatus.notFound, 'unknown service');
+  else call.respondBytes(statusBytes(state.serving));
 }
 
 function watch(state: HealthState, call: ServerStreamCall): void {

@@ -49,7 +49,7 @@ import { statsOf } from './kv-stats.ts';
 import { TXN_OPS_IN_ALL_MAX } from './limits.ts';
 import { streamRange } from './range-stream.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
-import { failCall, failWith } from './status.ts';
+import { failCall, failWith, unary } from './status.ts';
 import { hasMoreOps } from './txn-size.ts';
 
 /** Reads of the store as it is now. */
@@ -123,7 +123,7 @@ export function createKvService(deps: KvServiceDeps): ServiceTable {
       kind: 'unary',
       handle: (call) => txn(deps, call),
     },
-    '/etcdserverpb.KV/Compact': { kind: 'unary', handle: (call) => compact(deps, call) },
+    '/etcdserverpb.KV/Compact': unary((call) => compact(deps, call)),
   };
 }
 
@@ -367,28 +367,24 @@ function readTxn(deps: KvServiceDeps, call: UnaryCall, request: TxnRequest): voi
 }
 
 function compact(deps: KvServiceDeps, call: UnaryCall): void {
-  try {
-    requireAdmin(deps.access, call);
-    const proposal = deps.proposer.prepare(PayloadField.compaction, call.message);
-    const { command } = proposal;
-    if (command.kind !== 'compaction') broken(`a compaction was decoded as ${command.kind}`);
-    const { physical } = command.request;
-    deps.proposer.submit(proposal, {
-      caller: call,
-      onOutcome: (outcome) => {
-        const answer = (): void => {
-          if (outcome instanceof EtcdError) failCall(call, outcome);
-          else respondCompacted(deps, call);
-        };
-        // etcd: repeating a running physical compaction returns "compacted" only after it finishes.
-        const waits = !(outcome instanceof EtcdError) || outcome.code === 'compacted';
-        if (physical && waits) deps.waitCompaction(answer);
-        else answer();
-      },
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  requireAdmin(deps.access, call);
+  const proposal = deps.proposer.prepare(PayloadField.compaction, call.message);
+  const { command } = proposal;
+  if (command.kind !== 'compaction') broken(`a compaction was decoded as ${command.kind}`);
+  const { physical } = command.request;
+  deps.proposer.submit(proposal, {
+    caller: call,
+    onOutcome: (outcome) => {
+      const answer = (): void => {
+        if (outcome instanceof EtcdError) failCall(call, outcome);
+        else respondCompacted(deps, call);
+      };
+      // etcd: repeating a running physical compaction returns "compacted" only after it finishes.
+      const waits = !(outcome instanceof EtcdError) || outcome.code === 'compacted';
+      if (physical && waits) deps.waitCompaction(answer);
+      else answer();
+    },
+  });
 }
 
 /**

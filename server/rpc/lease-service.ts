@@ -23,7 +23,7 @@ import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
 import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './response-pieces.ts';
-import { failCall, withEmptyRequest } from './status.ts';
+import { failCall, unary, withEmptyRequest } from './status.ts';
 
 export interface LeaseLook {
   readonly ttlSeconds: number;
@@ -66,16 +66,13 @@ export interface LeaseServiceDeps {
 
 export function createLeaseService(deps: LeaseServiceDeps): ServiceTable {
   return {
-    '/etcdserverpb.Lease/LeaseGrant': { kind: 'unary', handle: (call) => grant(deps, call) },
-    '/etcdserverpb.Lease/LeaseRevoke': { kind: 'unary', handle: (call) => revoke(deps, call) },
+    '/etcdserverpb.Lease/LeaseGrant': unary((call) => grant(deps, call)),
+    '/etcdserverpb.Lease/LeaseRevoke': unary((call) => revoke(deps, call)),
     '/etcdserverpb.Lease/LeaseKeepAlive': {
       kind: 'bidi',
       open: () => new KeepAliveStream(deps),
     },
-    '/etcdserverpb.Lease/LeaseTimeToLive': {
-      kind: 'unary',
-      handle: (call) => timeToLive(deps, call),
-    },
+    '/etcdserverpb.Lease/LeaseTimeToLive': unary((call) => timeToLive(deps, call)),
     '/etcdserverpb.Lease/LeaseLeases': withEmptyRequest(decodeLeaseLeasesRequest, (call) =>
       listLeases(deps, call),
     ),
@@ -83,22 +80,18 @@ export function createLeaseService(deps: LeaseServiceDeps): ServiceTable {
 }
 
 function grant(deps: LeaseServiceDeps, call: UnaryCall): void {
-  try {
-    let request = decodeLeaseGrantRequest(call.message);
-    if (request.id === 0n) request = { ...request, id: deps.leases.nextLeaseId() };
-    const raw = encodeLeaseGrantRequest(request);
-    const identity = requireUser(deps.access, call);
-    deps.proposer.submit(deps.proposer.prepare(PayloadField.leaseGrant, raw, identity), {
-      caller: call,
-      onOutcome: (outcome) => {
-        if (outcome instanceof EtcdError) failCall(call, outcome);
-        // A grant always produces a LeaseGrantResult.
-        else call.respondBytes(grantResponse(deps, outcome as LeaseGrantResult));
-      },
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  let request = decodeLeaseGrantRequest(call.message);
+  if (request.id === 0n) request = { ...request, id: deps.leases.nextLeaseId() };
+  const raw = encodeLeaseGrantRequest(request);
+  const identity = requireUser(deps.access, call);
+  deps.proposer.submit(deps.proposer.prepare(PayloadField.leaseGrant, raw, identity), {
+    caller: call,
+    onOutcome: (outcome) => {
+      if (outcome instanceof EtcdError) failCall(call, outcome);
+      // A grant always produces a LeaseGrantResult.
+      else call.respondBytes(grantResponse(deps, outcome as LeaseGrantResult));
+    },
+  });
 }
 
 function grantResponse(deps: LeaseServiceDeps, result: LeaseGrantResult): Uint8Array {
@@ -111,44 +104,36 @@ function grantResponse(deps: LeaseServiceDeps, result: LeaseGrantResult): Uint8A
 }
 
 function revoke(deps: LeaseServiceDeps, call: UnaryCall): void {
-  try {
-    const identity = unlessOutdated(deps.access, requireUser(deps.access, call));
-    const proposal = deps.proposer.prepare(PayloadField.leaseRevoke, call.message, identity);
-    deps.proposer.submit(proposal, {
-      caller: call,
-      onOutcome: (outcome) => {
-        if (outcome instanceof EtcdError) {
-          failCall(call, outcome);
-          return;
-        }
-        const { revision } = outcome as LeaseRevokeResult;
-        call.record?.onResponse(outcome);
-        call.respondBytes(encodeLeaseRevokeResponse({ header: deps.header.header(revision) }));
-      },
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  const identity = unlessOutdated(deps.access, requireUser(deps.access, call));
+  const proposal = deps.proposer.prepare(PayloadField.leaseRevoke, call.message, identity);
+  deps.proposer.submit(proposal, {
+    caller: call,
+    onOutcome: (outcome) => {
+      if (outcome instanceof EtcdError) {
+        failCall(call, outcome);
+        return;
+      }
+      const { revision } = outcome as LeaseRevokeResult;
+      call.record?.onResponse(outcome);
+      call.respondBytes(encodeLeaseRevokeResponse({ header: deps.header.header(revision) }));
+    },
+  });
 }
 
 function timeToLive(deps: LeaseServiceDeps, call: UnaryCall): void {
-  try {
-    const { id, keys } = decodeLeaseTimeToLiveRequest(call.message);
-    const user = requireUser(deps.access, call);
-    const identity = keys ? unlessOutdated(deps.access, user) : user;
-    const { rules } = deps.access;
-    const { revision } = rules;
-    const look = (): void =>
-      deps.leases.timeToLive(id, keys, (result) => {
-        const isOld = keys && rules.isEnabled && rules.revision !== revision;
-        answerTimeToLive(deps, call, id, isOld ? new EtcdError('authOldRevision') : result);
-      });
-    // Any user may see the TTL, but listing the keys requires read permission on them.
-    if (!rules.isEnabled || !keys) look();
-    else deps.rights.check(identity, [id], 'read', (refusal) => goOn(call, refusal, look));
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { id, keys } = decodeLeaseTimeToLiveRequest(call.message);
+  const user = requireUser(deps.access, call);
+  const identity = keys ? unlessOutdated(deps.access, user) : user;
+  const { rules } = deps.access;
+  const { revision } = rules;
+  const look = (): void =>
+    deps.leases.timeToLive(id, keys, (result) => {
+      const isOld = keys && rules.isEnabled && rules.revision !== revision;
+      answerTimeToLive(deps, call, id, isOld ? new EtcdError('authOldRevision') : result);
+    });
+  // Any user may see the TTL, but listing the keys requires read permission on them.
+  if (!rules.isEnabled || !keys) look();
+  else deps.rights.check(identity, [id], 'read', (refusal) => goOn(call, refusal, look));
 }
 
 function answerTimeToLive(

@@ -30,7 +30,7 @@ import { type CallAccess, requireAdmin, requireUser } from './access.ts';
 import type { ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { type SnapshotOpener, SnapshotStream } from './snapshot-stream.ts';
-import { failCall, withEmptyRequest } from './status.ts';
+import { failCall, unary, withEmptyRequest } from './status.ts';
 
 export interface HashKvLook {
   readonly hash: number;
@@ -66,7 +66,7 @@ export interface MaintenanceServiceDeps {
 export function createMaintenanceService(deps: MaintenanceServiceDeps): ServiceTable {
   const { access } = deps;
   return {
-    '/etcdserverpb.Maintenance/Alarm': { kind: 'unary', handle: (call) => alarm(deps, call) },
+    '/etcdserverpb.Maintenance/Alarm': unary((call) => alarm(deps, call)),
     '/etcdserverpb.Maintenance/Status': withEmptyRequest(decodeStatusRequest, (call) => {
       requireUser(access, call);
       status(deps, call);
@@ -79,7 +79,7 @@ export function createMaintenanceService(deps: MaintenanceServiceDeps): ServiceT
       requireAdmin(access, call);
       hash(deps, call);
     }),
-    '/etcdserverpb.Maintenance/HashKV': { kind: 'unary', handle: (call) => hashKv(deps, call) },
+    '/etcdserverpb.Maintenance/HashKV': unary((call) => hashKv(deps, call)),
     '/etcdserverpb.Maintenance/Snapshot': {
       kind: 'serverStream',
       handle: (call) => {
@@ -95,41 +95,31 @@ export function createMaintenanceService(deps: MaintenanceServiceDeps): ServiceT
         stream.start(deps.port.openSnapshot);
       },
     },
-    '/etcdserverpb.Maintenance/MoveLeader': {
-      kind: 'unary',
-      handle: (call) => moveLeader(deps, call),
-    },
-    '/etcdserverpb.Maintenance/Downgrade': {
-      kind: 'unary',
-      handle: (call) => downgrade(deps, call),
-    },
+    '/etcdserverpb.Maintenance/MoveLeader': unary((call) => moveLeader(deps, call)),
+    '/etcdserverpb.Maintenance/Downgrade': unary((call) => downgrade(deps, call)),
   };
 }
 
 function alarm(deps: MaintenanceServiceDeps, call: UnaryCall): void {
   const { proposer, access } = deps;
-  try {
-    const proposal = proposer.prepare(PayloadField.alarm, call.message);
-    const { command } = proposal;
-    assert(command.kind === 'alarm', `an alarm was decoded as ${command.kind}`);
-    if (command.request.action === AlarmAction.get) requireUser(access, call);
-    else requireAdmin(access, call);
-    proposer.submit(proposal, {
-      caller: call,
-      onOutcome: (outcome) => {
-        if (outcome instanceof EtcdError) {
-          failCall(call, outcome);
-          return;
-        }
-        // An alarm request always produces an AlarmResult.
-        const { alarms, revision } = outcome as AlarmResult;
-        const header = deps.header.header(revision);
-        call.respondBytes(encodeAlarmResponse({ header, alarms: [...alarms] }));
-      },
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  const proposal = proposer.prepare(PayloadField.alarm, call.message);
+  const { command } = proposal;
+  assert(command.kind === 'alarm', `an alarm was decoded as ${command.kind}`);
+  if (command.request.action === AlarmAction.get) requireUser(access, call);
+  else requireAdmin(access, call);
+  proposer.submit(proposal, {
+    caller: call,
+    onOutcome: (outcome) => {
+      if (outcome instanceof EtcdError) {
+        failCall(call, outcome);
+        return;
+      }
+      // An alarm request always produces an AlarmResult.
+      const { alarms, revision } = outcome as AlarmResult;
+      const header = deps.header.header(revision);
+      call.respondBytes(encodeAlarmResponse({ header, alarms: [...alarms] }));
+    },
+  });
 }
 
 function status(deps: MaintenanceServiceDeps, call: UnaryCall): void {
@@ -157,51 +147,37 @@ function hash(deps: MaintenanceServiceDeps, call: UnaryCall): void {
 }
 
 function hashKv(deps: MaintenanceServiceDeps, call: UnaryCall): void {
-  try {
-    const { revision } = decodeHashKVRequest(call.message);
-    requireAdmin(deps.access, call);
-    deps.port.hashKv(revision, (result) => {
-      if (result instanceof Error) {
-        failCall(call, result);
-        return;
-      }
-      const { hash: value, compactRevision, hashRevision, currentRevision } = result;
-      const header = deps.header.header(currentRevision);
-      call.respondBytes(
-        encodeHashKVResponse({ header, hash: value, compactRevision, hashRevision }),
-      );
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { revision } = decodeHashKVRequest(call.message);
+  requireAdmin(deps.access, call);
+  deps.port.hashKv(revision, (result) => {
+    if (result instanceof Error) {
+      failCall(call, result);
+      return;
+    }
+    const { hash: value, compactRevision, hashRevision, currentRevision } = result;
+    const header = deps.header.header(currentRevision);
+    call.respondBytes(encodeHashKVResponse({ header, hash: value, compactRevision, hashRevision }));
+  });
 }
 
 function moveLeader(deps: MaintenanceServiceDeps, call: UnaryCall): void {
-  try {
-    const { targetId } = decodeMoveLeaderRequest(call.message);
-    requireAdmin(deps.access, call);
-    deps.port.moveLeader(targetId, (error) => {
-      if (error !== undefined) failCall(call, error);
-      // etcd: this response has no header.
-      else call.respondBytes(encodeMoveLeaderResponse({ header: undefined }));
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  const { targetId } = decodeMoveLeaderRequest(call.message);
+  requireAdmin(deps.access, call);
+  deps.port.moveLeader(targetId, (error) => {
+    if (error !== undefined) failCall(call, error);
+    // etcd: this response has no header.
+    else call.respondBytes(encodeMoveLeaderResponse({ header: undefined }));
+  });
 }
 
 function downgrade(deps: MaintenanceServiceDeps, call: UnaryCall): void {
-  try {
-    requireAdmin(deps.access, call);
-    deps.port.downgrade(decodeDowngradeRequest(call.message), (result) => {
-      if (result instanceof Error) {
-        failCall(call, result);
-        return;
-      }
-      const header = deps.header.header(deps.port.revision());
-      call.respondBytes(encodeDowngradeResponse({ header, version: result }));
-    });
-  } catch (error) {
-    failCall(call, error);
-  }
+  requireAdmin(deps.access, call);
+  deps.port.downgrade(decodeDowngradeRequest(call.message), (result) => {
+    if (result instanceof Error) {
+      failCall(call, result);
+      return;
+    }
+    const header = deps.header.header(deps.port.revision());
+    call.respondBytes(encodeDowngradeResponse({ header, version: result }));
+  });
 }

@@ -3,7 +3,9 @@
 import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
-import type { GrpcCall, GrpcMethod, UnaryCall } from './grpc/types.ts';
+import type { GrpcCall, GrpcMethod, UnaryCall, UnaryMethod } from './grpc/types.ts';
+
+type Fail = (call: GrpcCall, error: unknown) => void;
 
 /** Fails the call with an error from the error table. */
 export function failWith(call: GrpcCall, code: EtcdErrorCode): void {
@@ -40,6 +42,24 @@ export function goStatusText({ status, message }: EtcdError): string {
   return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${message}`;
 }
 
+/** A unary method whose call fails with the error that `handle` throws. */
+export function unary(handle: (call: UnaryCall) => void, fail: Fail = failCall): UnaryMethod {
+  return { kind: 'unary', handle: (call) => attempt(call, handle, fail) };
+}
+
+/** Runs `act`, and fails the call if it throws. */
+export function attempt(
+  call: UnaryCall,
+  act: (call: UnaryCall) => void,
+  fail: Fail = failCall,
+): void {
+  try {
+    act(call);
+  } catch (error) {
+    fail(call, error);
+  }
+}
+
 /**
  * Wraps the handler of a request without fields. It is still decoded, because malformed bytes
  * indicate a protocol mismatch.
@@ -48,15 +68,8 @@ export function withEmptyRequest(
   decode: (message: Uint8Array) => unknown,
   handle: (call: UnaryCall) => void,
 ): GrpcMethod {
-  return {
-    kind: 'unary',
-    handle: (call) => {
-      try {
-        decode(call.message);
-        handle(call);
-      } catch (error) {
-        failCall(call, error);
-      }
-    },
-  };
+  return unary((call) => {
+    decode(call.message);
+    handle(call);
+  });
 }

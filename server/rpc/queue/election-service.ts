@@ -18,7 +18,7 @@ import { decodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import type { RangeResult } from '../../apply/result.ts';
 import type { ServerStreamCall, ServiceTable, UnaryCall } from '../grpc/types.ts';
 import { SESSION_TTL_SECONDS } from '../limits.ts';
-import { failAsClient } from '../status.ts';
+import { failAsClient, unary } from '../status.ts';
 import { LeaderObserver } from './leader-observer.ts';
 import type { LocalStore } from './local-store.ts';
 import { asCaller, type QueueServiceDeps } from './lock-service.ts';
@@ -31,56 +31,48 @@ const MISSING_LEADER = '"leader" field must be provided';
 
 export function createElectionService(deps: QueueServiceDeps): ServiceTable {
   return {
-    '/v3electionpb.Election/Campaign': { kind: 'unary', handle: (call) => campaign(deps, call) },
-    '/v3electionpb.Election/Proclaim': { kind: 'unary', handle: (call) => proclaim(deps, call) },
-    '/v3electionpb.Election/Leader': { kind: 'unary', handle: (call) => leader(deps, call) },
+    '/v3electionpb.Election/Campaign': unary((call) => campaign(deps, call), failAsClient),
+    '/v3electionpb.Election/Proclaim': unary((call) => proclaim(deps, call), failAsClient),
+    '/v3electionpb.Election/Leader': unary((call) => leader(deps, call), failAsClient),
     '/v3electionpb.Election/Observe': {
       kind: 'serverStream',
       handle: (call) => observe(deps, call),
     },
-    '/v3electionpb.Election/Resign': { kind: 'unary', handle: (call) => resign(deps, call) },
+    '/v3electionpb.Election/Resign': unary((call) => resign(deps, call), failAsClient),
   };
 }
 
 function campaign(deps: QueueServiceDeps, call: UnaryCall): void {
-  try {
-    // Copied, because the request outlives the read buffer.
-    const request = decodeCampaignRequest(copyBytes(call.message));
-    const kind: QueueKind = {
-      // etcd reports success to a candidate whose lease expired while it waited.
-      lostMessage: NOT_LEADER,
-      answer: (_call, { key, createRevision, lease, revision }) => {
-        const leaderKey = { name: request.name, key, rev: createRevision, lease };
-        const header = deps.header.header(revision);
-        call.respondBytes(encodeCampaignResponse({ header, leader: leaderKey }));
-      },
-    };
-    new QueuedCall(asCaller(deps, call), call, request, kind).start();
-  } catch (error) {
-    failAsClient(call, error);
-  }
+  // Copied, because the request outlives the read buffer.
+  const request = decodeCampaignRequest(copyBytes(call.message));
+  const kind: QueueKind = {
+    // etcd reports success to a candidate whose lease expired while it waited.
+    lostMessage: NOT_LEADER,
+    answer: (_call, { key, createRevision, lease, revision }) => {
+      const leaderKey = { name: request.name, key, rev: createRevision, lease };
+      const header = deps.header.header(revision);
+      call.respondBytes(encodeCampaignResponse({ header, leader: leaderKey }));
+    },
+  };
+  new QueuedCall(asCaller(deps, call), call, request, kind).start();
 }
 
 function proclaim(deps: QueueServiceDeps, call: UnaryCall): void {
-  try {
-    const { leader: leaderKey, value } = decodeProclaimRequest(copyBytes(call.message));
-    if (leaderKey === undefined) {
-      failAsClient(call, new Error(MISSING_LEADER));
-      return;
-    }
-    const { store, header } = asCaller(deps, call);
-    withLease(store, call, leaderKey, (lease) => {
-      const request = proclaimRequest(leaderKey.key, leaderKey.rev, { value, lease });
-      const answer: Parameters<typeof store.txn>[1] = (result) => {
-        if (isEtcdError(result)) failAsClient(call, result);
-        else if (!result.succeeded) failAsClient(call, new Error(NOT_LEADER));
-        else call.respondBytes(encodeProclaimResponse({ header: header.header(result.revision) }));
-      };
-      store.txn(request, answer, call);
-    });
-  } catch (error) {
-    failAsClient(call, error);
+  const { leader: leaderKey, value } = decodeProclaimRequest(copyBytes(call.message));
+  if (leaderKey === undefined) {
+    failAsClient(call, new Error(MISSING_LEADER));
+    return;
   }
+  const { store, header } = asCaller(deps, call);
+  withLease(store, call, leaderKey, (lease) => {
+    const request = proclaimRequest(leaderKey.key, leaderKey.rev, { value, lease });
+    const answer: Parameters<typeof store.txn>[1] = (result) => {
+      if (isEtcdError(result)) failAsClient(call, result);
+      else if (!result.succeeded) failAsClient(call, new Error(NOT_LEADER));
+      else call.respondBytes(encodeProclaimResponse({ header: header.header(result.revision) }));
+    };
+    store.txn(request, answer, call);
+  });
 }
 
 /** etcd: a value proclaimed without a lease gets a new one, which is left to expire. */
@@ -101,31 +93,23 @@ function withLease(
 }
 
 function resign(deps: QueueServiceDeps, call: UnaryCall): void {
-  try {
-    const { leader: leaderKey } = decodeResignRequest(copyBytes(call.message));
-    if (leaderKey === undefined) {
-      failAsClient(call, new Error(MISSING_LEADER));
-      return;
-    }
-    deps.store.of(call).txn(leaveRequest(leaderKey.key, leaderKey.rev), (result) => {
-      if (isEtcdError(result)) failAsClient(call, result);
-      else call.respondBytes(encodeResignResponse({ header: deps.header.header(result.revision) }));
-    });
-  } catch (error) {
-    failAsClient(call, error);
+  const { leader: leaderKey } = decodeResignRequest(copyBytes(call.message));
+  if (leaderKey === undefined) {
+    failAsClient(call, new Error(MISSING_LEADER));
+    return;
   }
+  deps.store.of(call).txn(leaveRequest(leaderKey.key, leaderKey.rev), (result) => {
+    if (isEtcdError(result)) failAsClient(call, result);
+    else call.respondBytes(encodeResignResponse({ header: deps.header.header(result.revision) }));
+  });
 }
 
 function leader(deps: QueueServiceDeps, call: UnaryCall): void {
-  try {
-    const { name } = decodeLeaderRequest(call.message);
-    deps.store.of(call).readLinearizable(frontRequest(queueRange(name)), call, (result) => {
-      if (isEtcdError(result)) failAsClient(call, result);
-      else respondLeader(deps, call, result);
-    });
-  } catch (error) {
-    failAsClient(call, error);
-  }
+  const { name } = decodeLeaderRequest(call.message);
+  deps.store.of(call).readLinearizable(frontRequest(queueRange(name)), call, (result) => {
+    if (isEtcdError(result)) failAsClient(call, result);
+    else respondLeader(deps, call, result);
+  });
 }
 
 function respondLeader(deps: QueueServiceDeps, call: UnaryCall, result: RangeResult): void {

@@ -12,7 +12,7 @@ import {
 import { createDeleteRangeRequest, encodeDeleteRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import type { GrpcCall, ServiceTable, UnaryCall } from '../grpc/types.ts';
 import type { ResponseHeaderWriter } from '../response-header.ts';
-import { failAsClient } from '../status.ts';
+import { failAsClient, unary } from '../status.ts';
 import { type QueueDeps, QueuedCall, type QueueKind } from './queued-call.ts';
 
 export interface QueueServiceDeps extends QueueDeps {
@@ -31,30 +31,22 @@ export function createLockService(deps: QueueServiceDeps): ServiceTable {
       call.respondBytes(encodeLockResponse({ header: deps.header.header(revision), key })),
   };
   return {
-    '/v3lockpb.Lock/Lock': { kind: 'unary', handle: (call) => lock(deps, call, kind) },
-    '/v3lockpb.Lock/Unlock': { kind: 'unary', handle: (call) => unlock(deps, call) },
+    '/v3lockpb.Lock/Lock': unary((call) => lock(deps, call, kind), failAsClient),
+    '/v3lockpb.Lock/Unlock': unary((call) => unlock(deps, call), failAsClient),
   };
 }
 
 function lock(deps: QueueServiceDeps, call: UnaryCall, kind: QueueKind): void {
-  try {
-    // Copied, because the request outlives the read buffer.
-    const { name, lease } = decodeLockRequest(copyBytes(call.message));
-    new QueuedCall(asCaller(deps, call), call, { name, lease, value: EMPTY_BYTES }, kind).start();
-  } catch (error) {
-    failAsClient(call, error);
-  }
+  // Copied, because the request outlives the read buffer.
+  const { name, lease } = decodeLockRequest(copyBytes(call.message));
+  new QueuedCall(asCaller(deps, call), call, { name, lease, value: EMPTY_BYTES }, kind).start();
 }
 
 function unlock(deps: QueueServiceDeps, call: UnaryCall): void {
-  try {
-    const { key } = decodeUnlockRequest(call.message);
-    const raw = encodeDeleteRangeRequest(createDeleteRangeRequest({ key }));
-    deps.store.of(call).deleteRange(raw, (result) => {
-      if (isEtcdError(result)) failAsClient(call, result);
-      else call.respondBytes(encodeUnlockResponse({ header: deps.header.header(result.revision) }));
-    });
-  } catch (error) {
-    failAsClient(call, error);
-  }
+  const { key } = decodeUnlockRequest(call.message);
+  const raw = encodeDeleteRangeRequest(createDeleteRangeRequest({ key }));
+  deps.store.of(call).deleteRange(raw, (result) => {
+    if (isEtcdError(result)) failAsClient(call, result);
+    else call.respondBytes(encodeUnlockResponse({ header: deps.header.header(result.revision) }));
+  });
 }

@@ -16,8 +16,8 @@ import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { TenantStore } from '../../apply/tenant-store.ts';
 import type { Proposer } from '../../node/api.ts';
 import { type CallAccess, requireAdmin, requireUser } from '../access.ts';
-import type { ServiceTable, UnaryCall, UnaryMethod } from '../grpc/types.ts';
-import { failCall } from '../status.ts';
+import type { ServiceTable, UnaryCall } from '../grpc/types.ts';
+import { attempt, failCall, unary } from '../status.ts';
 import { MEASURED_POLL_MS } from './limits.ts';
 import type { TenantReports } from './tenant-reports.ts';
 
@@ -48,18 +48,6 @@ export function createTenantService(deps: TenantServiceDeps): ServiceTable {
       call.respondBytes(encodeTenantUsageResponse({ users }));
     }),
   };
-}
-
-function unary(handle: (call: UnaryCall) => void): UnaryMethod {
-  return { kind: 'unary', handle: (call) => attempt(call, handle) };
-}
-
-function attempt(call: UnaryCall, act: (call: UnaryCall) => void): void {
-  try {
-    act(call);
-  } catch (error) {
-    failCall(call, error);
-  }
 }
 
 function whenCurrent({ proposer }: TenantServiceDeps, call: UnaryCall, act: () => void): void {
