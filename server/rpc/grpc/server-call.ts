@@ -169,14 +169,10 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return maybeField(this.head, name);
   }
 
-  fail(status: GrpcStatusCode, message: string, details: Uint8Array = EMPTY_BYTES): void {
+  fail(status: GrpcStatusCode, message: string): void {
     if (this.finished) return;
     const fields: HeaderField[] = this.headersSent ? [] : [STATUS_FIELD, CONTENT_TYPE_FIELD];
     fields.push(['grpc-status', String(status)], ['grpc-message', encodeGrpcMessage(message)]);
-    if (details.length > 0) {
-      const text = Buffer.from(details.buffer, details.byteOffset, details.length);
-      fields.push(['grpc-status-details-bin', text.toString('base64')]);
-    }
     this.#sendLast(fields);
     this.finish(status);
   }

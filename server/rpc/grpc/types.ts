@@ -107,10 +107,10 @@ export interface GrpcCall {
    */
   metadata(name: string): string | undefined;
   /**
-   * Ends the call with a status other than OK, after everything sent before. `details` is the
-   * encoded google.rpc.Status for grpc-status-details-bin. Does nothing on a finished call.
+   * Ends the call with a status other than OK, after everything sent before. Does nothing on a
+   * finished call.
    */
-  fail(status: GrpcStatusCode, message: string, details?: Uint8Array): void;
+  fail(status: GrpcStatusCode, message: string): void;
   /** Like `fail`, but from outside the handler, whose listener is notified with `stopping`. */
   stop(status: GrpcStatusCode, message: string): void;
 }

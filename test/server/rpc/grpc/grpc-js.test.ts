@@ -40,7 +40,7 @@ const TABLE: ServiceTable = {
   '/test.Echo/Fail': {
     kind: 'unary',
     handle: (call) => {
-      call.fail(9, 'näin ei käy: 100% 🙂\n', new Uint8Array([8, 9]));
+      call.fail(9, 'näin ei käy: 100% 🙂\n');
     },
   },
   '/test.Echo/ThrowTable': {
@@ -126,7 +126,6 @@ afterEach(async () => {
 interface Answer {
   readonly error: ServiceError | null;
   readonly value: Buffer | undefined;
-  readonly trailers: Metadata | undefined;
 }
 
 function unary(
@@ -148,12 +147,11 @@ function unary(
         answer = { error, value };
       },
     );
-    call.on('status', (ended) => {
+    call.on('status', () => {
       setImmediate(() =>
         resolve({
           error: answer?.error ?? null,
           value: answer?.value,
-          trailers: ended.metadata,
         }),
       );
     });
@@ -183,12 +181,11 @@ describe('unary', () => {
     );
   });
 
-  test('a failure carries text in any script, and details', async () => {
+  test('a failure carries text in any script', async () => {
     await start();
-    const { error, trailers } = await unary('/test.Echo/Fail', Buffer.alloc(0));
+    const { error } = await unary('/test.Echo/Fail', Buffer.alloc(0));
     expect(error?.code).toBe(status.FAILED_PRECONDITION);
     expect(error?.details).toBe('näin ei käy: 100% 🙂\n');
-    expect(trailers?.get('grpc-status-details-bin')).toEqual([Buffer.from([8, 9])]);
   });
 
   test('a thrown error of the table becomes its status', async () => {
