@@ -1,28 +1,19 @@
 // Reads the security settings and runs the checks that etcd runs before opening a port. etcd:
 // client/pkg/transport/listener.go, server/embed/etcd.go.
 
-import type { AuthTokenConfig, EndpointUrl, TlsConfig, TlsVersion } from './config.ts';
+import type {
+  AuthTokenConfig,
+  ConfigSecurity,
+  ConfigUrls,
+  EndpointUrl,
+  TlsConfig,
+} from './config.ts';
 import { checkConsoleUrl } from './config-console.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
-import type { ConfigUrls } from './config-urls.ts';
 import { isSecure } from './endpoint-url.ts';
 import type { FlagValues } from './flag-values.ts';
 import { BCRYPT_COST_DEFAULT, BCRYPT_COST_MAX, BCRYPT_COST_MIN } from './limits.ts';
 import { parseTlsRange } from './tls-options.ts';
-
-export interface ConfigSecurity {
-  readonly clientTls: TlsConfig;
-  readonly peerTls: TlsConfig;
-  readonly selfSignedCertValidityYears: number;
-  readonly cipherSuites: readonly string[];
-  readonly tlsMinVersion: TlsVersion;
-  readonly tlsMaxVersion: TlsVersion;
-  readonly cors: readonly string[];
-  readonly hostWhitelist: readonly string[];
-  readonly authToken: AuthTokenConfig;
-  readonly bcryptCost: number;
-  readonly authTokenTtlSeconds: number;
-}
 
 /** Reads the settings and checks them against the addresses. Throws ConfigError. */
 export function buildSecurity(

@@ -3,24 +3,12 @@
 import { addressOf } from '../../lib/base/address.ts';
 import { at } from '../../lib/base/assert.ts';
 import { UrlError } from '../../lib/base/member-urls.ts';
-import type { EndpointUrl, InitialMember } from './config.ts';
+import type { ConfigUrls, EndpointUrl } from './config.ts';
 import { withLoopback } from './config-console.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
 import { checkBindUrls, checkHostUrls, parseEndpointUrl } from './endpoint-url.ts';
 import { FLAGS, type FlagValues } from './flag-values.ts';
 import { initialClusterOf, parseInitialCluster } from './initial-cluster.ts';
-
-export interface ConfigUrls {
-  readonly listenPeerUrls: readonly EndpointUrl[];
-  readonly listenClientUrls: readonly EndpointUrl[];
-  readonly listenClientHttpUrls: readonly EndpointUrl[];
-  readonly listenMetricsUrls: readonly EndpointUrl[];
-  readonly listenConsoleUrls: readonly EndpointUrl[];
-  readonly initialAdvertisePeerUrls: readonly EndpointUrl[];
-  readonly advertiseClientUrls: readonly EndpointUrl[];
-  readonly initialCluster: readonly InitialMember[];
-  readonly initialClusterText: string;
-}
 
 export const DEFAULT_NAME = 'default';
 

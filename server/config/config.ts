@@ -144,8 +144,45 @@ export interface TracingConfig {
   readonly samplesPerMillion: number;
 }
 
+/** The addresses that a member listens on and advertises, and those of the first members. */
+export interface ConfigUrls {
+  readonly listenPeerUrls: readonly EndpointUrl[];
+  readonly listenClientUrls: readonly EndpointUrl[];
+  /** If not empty, HTTP is served on these instead of listenClientUrls. */
+  readonly listenClientHttpUrls: readonly EndpointUrl[];
+  readonly listenMetricsUrls: readonly EndpointUrl[];
+  readonly listenConsoleUrls: readonly EndpointUrl[];
+  readonly initialAdvertisePeerUrls: readonly EndpointUrl[];
+  readonly advertiseClientUrls: readonly EndpointUrl[];
+  /**
+   * Sorted by name; holds `name`, unless the data directory already holds a member. Empty until the
+   * members are discovered.
+   */
+  readonly initialCluster: readonly InitialMember[];
+  /** --initial-cluster as given or derived from the name: for log lines and error texts. */
+  readonly initialClusterText: string;
+}
+
+/** The settings of TLS, of origins and hosts, and of tokens and passwords. */
+export interface ConfigSecurity {
+  readonly clientTls: TlsConfig;
+  readonly peerTls: TlsConfig;
+  readonly selfSignedCertValidityYears: number;
+  /** OpenSSL names in order of preference; empty: the platform's choice. */
+  readonly cipherSuites: readonly string[];
+  readonly tlsMinVersion: TlsVersion;
+  readonly tlsMaxVersion: TlsVersion;
+  /** Origins allowed by CORS; contains "*" when all are. */
+  readonly cors: readonly string[];
+  /** Host names accepted over insecure connections; contains "*" or is empty when all are. */
+  readonly hostWhitelist: readonly string[];
+  readonly authToken: AuthTokenConfig;
+  readonly bcryptCost: number;
+  readonly authTokenTtlSeconds: number;
+}
+
 /** A member's configuration. Frozen; made by config-load.ts, never changed after. */
-export interface ServerConfig extends SpaceConfig {
+export interface ServerConfig extends ConfigUrls, ConfigSecurity, SpaceConfig {
   // Member
   readonly name: string;
   readonly dataDir: string;
@@ -157,12 +194,6 @@ export interface ServerConfig extends SpaceConfig {
   /** Invariant: 5 * heartbeatIntervalMs <= electionTimeoutMs <= 50000. */
   readonly electionTimeoutMs: number;
   readonly initialElectionTickAdvance: boolean;
-  readonly listenPeerUrls: readonly EndpointUrl[];
-  readonly listenClientUrls: readonly EndpointUrl[];
-  /** If not empty, HTTP is served on these instead of listenClientUrls. */
-  readonly listenClientHttpUrls: readonly EndpointUrl[];
-  readonly listenMetricsUrls: readonly EndpointUrl[];
-  readonly listenConsoleUrls: readonly EndpointUrl[];
   /** Write-ahead log segments to keep; 0: all. */
   readonly maxWalFiles: number;
   /** Resolved: positive is the limit in bytes, negative means no quota. Never 0. */
@@ -190,18 +221,9 @@ export interface ServerConfig extends SpaceConfig {
   readonly features: FeatureGates;
 
   // Clustering
-  readonly initialAdvertisePeerUrls: readonly EndpointUrl[];
-  /**
-   * Sorted by name; holds `name`, unless the data directory already holds a member. Empty until the
-   * members are discovered.
-   */
-  readonly initialCluster: readonly InitialMember[];
-  /** --initial-cluster as given or derived from the name: for log lines and error texts. */
-  readonly initialClusterText: string;
   readonly initialClusterState: 'new' | 'existing';
   readonly initialClusterToken: string;
   readonly discovery: DiscoveryConfig;
-  readonly advertiseClientUrls: readonly EndpointUrl[];
   readonly strictReconfigCheck: boolean;
   readonly preVote: boolean;
   readonly fastFailover: boolean;
@@ -216,25 +238,9 @@ export interface ServerConfig extends SpaceConfig {
   readonly archive: ArchiveConfig | undefined;
   readonly autoCompaction: AutoCompaction;
 
-  // Security
-  readonly clientTls: TlsConfig;
-  readonly peerTls: TlsConfig;
-  readonly selfSignedCertValidityYears: number;
-  /** OpenSSL names in order of preference; empty: the platform's choice. */
-  readonly cipherSuites: readonly string[];
-  readonly tlsMinVersion: TlsVersion;
-  readonly tlsMaxVersion: TlsVersion;
-  /** Origins allowed by CORS; contains "*" when all are. */
-  readonly cors: readonly string[];
-  /** Host names accepted over insecure connections; contains "*" or is empty when all are. */
-  readonly hostWhitelist: readonly string[];
-
   // Auth
-  readonly authToken: AuthTokenConfig;
-  readonly bcryptCost: number;
   /** ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE; undefined if neither is set. */
   readonly rootPassword: RootPassword | undefined;
-  readonly authTokenTtlSeconds: number;
   readonly authEndRevokedStreams: boolean;
   /** Undefined without --audit-log-path. */
   readonly audit: AuditConfig | undefined;
