@@ -8,35 +8,31 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
+import type { FlagValues } from '../config/flag-values.ts';
 import { type ClientEndpoint, findClientEndpoints } from '../discovery/client-endpoints.ts';
 import { CommandFailure } from './command.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
 
-export interface EndpointDiscovery {
-  /** Empty: no discovery. */
-  readonly domain: string;
-  readonly serviceName: string;
-  readonly insecure: boolean;
-  /** The CA that verifies the endpoints (default: the system CAs). */
-  readonly caFile: string;
-}
-
-/** Returns no endpoints without a domain. Throws CommandFailure if it has no records. */
+/**
+ * Returns no endpoints without a domain. Throws CommandFailure if it has no records. `caFile` has
+ * the CA that verifies the endpoints (empty: the system CAs).
+ */
 export async function discoverEndpoints(
-  discovery: EndpointDiscovery,
+  values: FlagValues,
+  caFile: string,
   logger: Logger,
 ): Promise<readonly ClientEndpoint[]> {
-  const { domain, insecure, caFile } = discovery;
+  const domain = values.text('discovery-srv');
   if (domain === '') return [];
   let found: readonly ClientEndpoint[];
   try {
-    found = await findClientEndpoints(discovery);
+    found = await findClientEndpoints({ domain, serviceName: values.text('discovery-srv-name') });
   } catch (cause) {
     throw new CommandFailure(messageOf(cause), 'stderr', { cause });
   }
   const endpoints = found.map(({ url }) => url);
   logger.info('discovered cluster from SRV', { 'srv-server': domain, endpoints });
-  if (insecure) return found;
+  if (values.isOn('insecure-discovery')) return found;
   logger.info('validating discovered SRV endpoints', { 'srv-server': domain, endpoints });
   const ca = caFile === '' ? undefined : readPemFile(caFile);
   const problems = await Promise.all(found.map((endpoint) => problemOf(endpoint, domain, ca)));

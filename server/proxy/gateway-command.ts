@@ -35,15 +35,7 @@ export const GATEWAY: ProxyCommand = {
 
 async function startGateway({ values, logging }: ProxyContext): Promise<void> {
   const logger = logging.logger('proxy/gateway-command.ts');
-  const discovered = await discoverEndpoints(
-    {
-      domain: values.text('discovery-srv'),
-      serviceName: values.text('discovery-srv-name'),
-      insecure: values.isOn('insecure-discovery'),
-      caFile: values.text('trusted-ca-file'),
-    },
-    logger,
-  );
+  const discovered = await discoverEndpoints(values, values.text('trusted-ca-file'), logger);
   const endpoints =
     discovered.length > 0
       ? discovered.map(({ record }) => record)

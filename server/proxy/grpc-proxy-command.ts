@@ -86,15 +86,7 @@ function checkResolver(values: FlagValues): void {
 }
 
 async function endpointsOf(values: FlagValues, logger: Logger): Promise<readonly string[]> {
-  const discovered = await discoverEndpoints(
-    {
-      domain: values.text('discovery-srv'),
-      serviceName: values.text('discovery-srv-name'),
-      insecure: values.isOn('insecure-discovery'),
-      caFile: values.text('cacert'),
-    },
-    logger,
-  );
+  const discovered = await discoverEndpoints(values, values.text('cacert'), logger);
   return discovered.length > 0 ? discovered.map(({ url }) => url) : values.list('endpoints');
 }
 
