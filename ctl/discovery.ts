@@ -1,11 +1,13 @@
 // Resolves the endpoints for --discovery-srv. etcd: etcdctl/ctlv3/command/global.go
 // endpointsFromFlagValue.
+
 import { messageOf } from '../lib/base/message-of.ts';
 import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
 import { writeError } from '../lib/process/output.ts';
-import { type ClientService, findClientEndpoints } from '../server/discovery/client-endpoints.ts';
+import { findClientEndpoints } from '../server/discovery/client-endpoints.ts';
+import type { SrvService } from '../server/discovery/srv-records.ts';
 
-export interface Discovery extends ClientService {
+export interface Discovery extends SrvService {
   /** Also accepts endpoints without TLS. */
   readonly insecure: boolean;
 }

@@ -1,13 +1,9 @@
 // Finds client endpoints in a domain's SRV records, for etcdctl, the gateway and the gRPC proxy.
 // etcd: client/pkg/srv GetClient.
-import { messageOf } from '../../lib/base/message-of.ts';
-import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';
 
-export interface ClientService {
-  readonly domain: string;
-  /** Suffix of the service name; empty: none. */
-  readonly serviceName: string;
-}
+import { messageOf } from '../../lib/base/message-of.ts';
+import type { SrvService } from './srv-records.ts';
+import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';
 
 export interface ClientEndpoint {
   /** https://host:port or http://host:port */
@@ -17,7 +13,7 @@ export interface ClientEndpoint {
 
 /** Endpoints with TLS before those without. Throws when the domain has neither. */
 export async function findClientEndpoints(
-  { domain, serviceName }: ClientService,
+  { domain, serviceName }: SrvService,
   dns: Dns = SYSTEM_DNS,
 ): Promise<readonly ClientEndpoint[]> {
   const find = async (isSecure: boolean): Promise<readonly ClientEndpoint[]> => {

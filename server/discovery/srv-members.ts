@@ -6,6 +6,7 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EndpointUrl } from '../config/config.ts';
 import { DiscoveryError } from './discovery-error.ts';
+import type { SrvService } from './srv-records.ts';
 import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';
 
 export interface OwnMember {
@@ -13,18 +14,12 @@ export interface OwnMember {
   readonly advertisedPeerUrls: readonly EndpointUrl[];
 }
 
-export interface MemberService {
-  readonly domain: string;
-  /** Suffix of the service name; empty: none. */
-  readonly serviceName: string;
-}
-
 /**
  * The members as --initial-cluster would name them. Throws DiscoveryError when there are none, and
  * when `own` is not among them.
  */
 export async function findSrvMembers(
-  service: MemberService,
+  service: SrvService,
   own: OwnMember,
   logger: Logger,
   dns: Dns = SYSTEM_DNS,
@@ -65,7 +60,7 @@ class MemberSearch {
 
   /** Adds the members that a service lists. Returns the reason if there are none. */
   async addService(
-    { domain, serviceName }: MemberService,
+    { domain, serviceName }: SrvService,
     scheme: 'http' | 'https',
   ): Promise<string | undefined> {
     const name = srvName('etcd-server', scheme === 'https', serviceName, domain);

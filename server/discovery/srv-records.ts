@@ -3,6 +3,12 @@
 // dns.setServers().
 import dns from 'node:dns';
 
+export interface SrvService {
+  readonly domain: string;
+  /** Suffix of the service name; empty: none. */
+  readonly serviceName: string;
+}
+
 /** One server of a service. */
 export interface SrvRecord {
   /** Without the dot at its end. */

@@ -18,6 +18,7 @@ import type { RequestIdGenerator } from './request-id.ts';
 export interface LeaseTimes {
   readonly ttlSeconds: number;
   readonly grantedTtlSeconds: number;
+  /** Sorted; empty unless asked for. */
   readonly keys: readonly Uint8Array[];
 }
 

@@ -24,6 +24,7 @@ import {
   encodeAuthUserGrantRoleResponse,
   encodeAuthUserListResponse,
   encodeAuthUserRevokeRoleResponse,
+  type ResponseHeader,
 } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { AuthResult } from '../apply/result.ts';
@@ -31,11 +32,10 @@ import type { AuthAnswer } from '../auth/types.ts';
 import { requireAdmin, unlessOutdated } from './access.ts';
 import { type AuthenticateDeps, authenticate, passwordClient } from './authenticate.ts';
 import type { GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
-import type { ResponseHeaderFields } from './response-header.ts';
 import { failCall, unary } from './status.ts';
 
 /** Encodes an apply result as a response. */
-type Encode = (header: ResponseHeaderFields, answer: AuthAnswer) => Uint8Array;
+type Encode = (header: ResponseHeader, answer: AuthAnswer) => Uint8Array;
 
 export function createAuthService(deps: AuthenticateDeps): ServiceTable {
   const through = (field: PayloadFieldNumber, encode: Encode): GrpcMethod => ({
@@ -182,7 +182,7 @@ function hashThen(
   });
 }
 
-function changed(encode: (response: { header: ResponseHeaderFields }) => Uint8Array): Encode {
+function changed(encode: (response: { header: ResponseHeader }) => Uint8Array): Encode {
   return (header) => encode({ header });
 }
 

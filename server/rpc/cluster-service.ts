@@ -13,12 +13,13 @@ import {
   encodeMemberRemoveResponse,
   encodeMemberUpdateResponse,
   type Member,
+  type ResponseHeader,
 } from '../../lib/proto/gen/rpc.ts';
 import type { Proposer } from '../node/api.ts';
 import type { Caller } from '../node/proposals.ts';
 import { type CallAccess, requireAdmin, requireUser } from './access.ts';
 import type { ServiceTable, UnaryCall } from './grpc/types.ts';
-import type { ResponseHeaderFields, ResponseHeaderWriter } from './response-header.ts';
+import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, unary } from './status.ts';
 
 type Members = readonly Member[];
@@ -115,7 +116,7 @@ function add(deps: ClusterServiceDeps, call: UnaryCall): void {
 function change(
   deps: ClusterServiceDeps,
   call: UnaryCall,
-  encode: (response: { header: ResponseHeaderFields; members: Member[] }) => Uint8Array,
+  encode: (response: { header: ResponseHeader; members: Member[] }) => Uint8Array,
   run: (done: (result: Members | EtcdError) => void) => void,
 ): void {
   requireAdmin(deps.access, call);
@@ -126,6 +127,6 @@ function change(
 }
 
 /** etcd: the Cluster service leaves the revision out. */
-function headerOf(deps: ClusterServiceDeps): ResponseHeaderFields {
+function headerOf(deps: ClusterServiceDeps): ResponseHeader {
   return deps.header.header(0);
 }

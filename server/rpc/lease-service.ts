@@ -17,6 +17,7 @@ import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { LeaseGrantResult, LeaseRevokeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
+import type { LeaseTimes } from '../node/lease-access.ts';
 import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
@@ -25,19 +26,12 @@ import type { ResponseHeaderWriter } from './response-header.ts';
 import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './response-pieces.ts';
 import { failCall, unary, withEmptyRequest } from './status.ts';
 
-export interface LeaseLook {
-  readonly ttlSeconds: number;
-  readonly grantedTtlSeconds: number;
-  /** Sorted; empty unless asked for. */
-  readonly keys: readonly Uint8Array[];
-}
-
 /** The member's view of leases; on a follower the node asks the leader. */
 export interface LeaseKeeping {
   nextLeaseId(): bigint;
   /** Yields the new TTL in seconds, or an error such as leaseNotFound. */
   renew(id: bigint, done: (result: number | EtcdError) => void): void;
-  timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseLook | EtcdError) => void): void;
+  timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseTimes | EtcdError) => void): void;
   /** Sorted by the time they have left. */
   list(done: (ids: readonly bigint[] | EtcdError) => void): void;
 }
@@ -140,7 +134,7 @@ function answerTimeToLive(
   deps: LeaseServiceDeps,
   call: UnaryCall,
   id: bigint,
-  result: LeaseLook | EtcdError,
+  result: LeaseTimes | EtcdError,
 ): void {
   if (isEtcdError(result) && result.code !== 'leaseNotFound') {
     failCall(call, result);

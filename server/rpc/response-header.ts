@@ -1,6 +1,7 @@
 // Encodes the response header: cluster ID, member ID, revision and term. The encoding is cached
 // until the revision or term changes, since many reads share it.
 
+import type { ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import {
   sizeUint32,
   writeId,
@@ -55,7 +56,7 @@ export class ResponseHeaderWriter {
   }
 
   /** The header as an object, for the generated encoders. */
-  header(revision: number): ResponseHeaderFields {
+  header(revision: number): ResponseHeader {
     return {
       clusterId: this.clusterId,
       memberId: this.memberId,
@@ -80,12 +81,4 @@ export class ResponseHeaderWriter {
     this.#revision = revision;
     this.#termWritten = term;
   }
-}
-
-/** etcdserverpb.ResponseHeader. */
-export interface ResponseHeaderFields {
-  readonly clusterId: bigint;
-  readonly memberId: bigint;
-  readonly revision: number;
-  readonly raftTerm: number;
 }

@@ -2,19 +2,16 @@
 // when a write through this proxy touches its keys. It also expires quickly, because writes may
 // bypass the proxy. Pure: the time is passed in. etcd: server/proxy/grpcproxy/cache, which shares
 // responses between callers and keeps them until a write.
+
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import type { RangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
+import type { KeyRange } from './leased-keys.ts';
 
 export interface CacheLimits {
   readonly entriesMax: number;
   readonly bytesMax: number;
   readonly ageMsMax: number;
-}
-
-interface KeyRange {
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
 }
 
 interface Entry {
