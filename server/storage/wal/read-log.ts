@@ -4,6 +4,7 @@
 import { equalBytes } from '../../../lib/base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
+import { decodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
 import { decodeEntry, decodeHardState } from '../../../lib/proto/gen/raft.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
@@ -12,12 +13,7 @@ import { RecordType } from './record-encoder.ts';
 import { RecordReader } from './record-reader.ts';
 import { checkSequence, listSegments, type SegmentName, segmentsFrom } from './segment-name.ts';
 import { WalError } from './wal-error.ts';
-import {
-  decodeMetadata,
-  decodeWalSnapshot,
-  type WalMetadata,
-  type WalSnapshot,
-} from './wal-messages.ts';
+import { decodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-messages.ts';
 
 /** The snapshot to read from. Every log starts with the record {0, 0}. */
 export interface LogStart {

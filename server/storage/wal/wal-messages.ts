@@ -1,9 +1,5 @@
 // The two WAL-only messages: etcdserverpb.Metadata (the log's member and cluster) and
 // walpb.Snapshot (a starting point for replay).
-import {
-  decodeMetadata as decodeMetadataMessage,
-  encodeMetadata as encodeMetadataMessage,
-} from '../../../lib/proto/gen/etcdserver.ts';
 import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import type { ConfState } from '../../raft/types.ts';
 
@@ -22,15 +18,6 @@ export interface WalSnapshot {
    * versions.
    */
   readonly confState?: ConfState | undefined;
-}
-
-export function encodeMetadata(metadata: WalMetadata): Uint8Array {
-  return encodeMetadataMessage(metadata);
-}
-
-/** Throws DecodeError. */
-export function decodeMetadata(bytes: Uint8Array): WalMetadata {
-  return decodeMetadataMessage(bytes);
 }
 
 export function encodeWalSnapshot({ index, term, confState }: WalSnapshot): Uint8Array {

@@ -8,6 +8,7 @@
 import { assert, broken, must } from '../../../lib/base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
+import { encodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
@@ -29,12 +30,7 @@ import { SegmentList } from './segment-list.ts';
 import { listSegments, type SegmentName, segmentName } from './segment-name.ts';
 import { SyncPace } from './sync-pace.ts';
 import { type DurableDone, SyncQueue } from './sync-queue.ts';
-import {
-  encodeMetadata,
-  encodeWalSnapshot,
-  type WalMetadata,
-  type WalSnapshot,
-} from './wal-messages.ts';
+import { encodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-messages.ts';
 import { type FillTarget, ZeroFiller } from './zero-filler.ts';
 
 export interface WalMetrics {

@@ -2,14 +2,14 @@
 // (a new log, the records of a bootstrap, the head of a second segment) are compared with what the
 // encoder and a new log produce. A failure means that etcd's tools can no longer read our log, or
 // we not theirs.
+
 import { describe, expect, it } from 'vitest';
+import { decodeMetadata, encodeMetadata } from '../../../../lib/proto/gen/etcdserver.ts';
 import { createLog } from '../../../../server/storage/wal/create-log.ts';
 import { RecordEncoder, RecordType } from '../../../../server/storage/wal/record-encoder.ts';
 import { parseSegmentName, segmentName } from '../../../../server/storage/wal/segment-name.ts';
 import {
-  decodeMetadata,
   decodeWalSnapshot,
-  encodeMetadata,
   encodeWalSnapshot,
 } from '../../../../server/storage/wal/wal-messages.ts';
 import { MemoryFileSystem } from './memory-file-system.ts';

@@ -2,7 +2,9 @@
 // purged meanwhile; and nothing is acknowledged before its sync. Method: a log over a file system
 // in memory whose syncs the test finishes by hand. A failure means lost writes or wrong
 // acknowledgements.
+
 import { describe, expect, it } from 'vitest';
+import { encodeMetadata } from '../../../../lib/proto/gen/etcdserver.ts';
 import {
   type LogContents,
   readLog,
@@ -11,7 +13,7 @@ import {
 import { RecordEncoder, RecordType } from '../../../../server/storage/wal/record-encoder.ts';
 import { segmentName } from '../../../../server/storage/wal/segment-name.ts';
 import { Wal } from '../../../../server/storage/wal/wal.ts';
-import { encodeMetadata, encodeWalSnapshot } from '../../../../server/storage/wal/wal-messages.ts';
+import { encodeWalSnapshot } from '../../../../server/storage/wal/wal-messages.ts';
 import { MemoryFileSystem } from './memory-file-system.ts';
 import { CONF_STATE, DIRECTORY, entriesOf, METADATA, reopen, testOptions } from './support.ts';
 
