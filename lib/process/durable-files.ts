@@ -174,6 +174,6 @@ function lacksParent(error: unknown, path: string): boolean {
   return hasCode(error, 'ENOENT') && dirname(path) !== path;
 }
 
-function ignoreMissing(error: unknown): void {
+export function ignoreMissing(error: unknown): void {
   if (!hasCode(error, 'ENOENT')) throw error;
 }

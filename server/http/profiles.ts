@@ -2,7 +2,7 @@
 // tools or "node --prof" viewers, not for go tool pprof. Profiles that V8 lacks return 501 with a
 // reason.
 import { Session } from 'node:inspector/promises';
-import { setTimeout } from '../../lib/process/real-timers.ts';
+import { sleep } from '../../lib/process/real-timers.ts';
 import { HEAP_SAMPLE_BYTES, PROFILE_SECONDS_DEFAULT, PROFILE_SECONDS_MAX } from './limits.ts';
 import {
   errorResponse,
@@ -83,7 +83,7 @@ async function takeCpuProfile(durationMs: number): Promise<string> {
   try {
     await session.post('Profiler.enable');
     await session.post('Profiler.start');
-    await elapse(durationMs);
+    await sleep(durationMs);
     const { profile } = await session.post('Profiler.stop');
     return JSON.stringify(profile);
   } finally {
@@ -96,16 +96,10 @@ async function takeHeapProfile(durationMs: number): Promise<string> {
   session.connect();
   try {
     await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_SAMPLE_BYTES });
-    await elapse(durationMs);
+    await sleep(durationMs);
     const { profile } = await session.post('HeapProfiler.stopSampling');
     return JSON.stringify(profile);
   } finally {
     session.disconnect();
   }
-}
-
-function elapse(durationMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, durationMs);
-  });
 }

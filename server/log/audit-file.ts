@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Logger, LogRotation } from '../../lib/base/logger.ts';
 import { makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import { clearTimeout, setTimeout, sleep } from '../../lib/process/real-timers.ts';
 import {
   AUDIT_BUFFER_BYTES,
@@ -190,7 +191,3 @@ export class AuditFile {
 }
 
 const ignore = (): void => undefined;
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
-}

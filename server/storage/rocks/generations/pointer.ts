@@ -49,6 +49,6 @@ export function generationName(generation: number): string {
   return generation.toString(16).padStart(16, '0');
 }
 
-function hexCrc(text: string): string {
+export function hexCrc(text: string): string {
   return crc32(text).toString(16).padStart(8, '0');
 }

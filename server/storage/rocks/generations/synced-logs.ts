@@ -7,10 +7,10 @@
 
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { crc32 } from 'node:zlib';
 import { isFullDisk } from '../../../../lib/base/message-of.ts';
 import { replaceFile, syncDirectory } from '../../../../lib/process/durable-files.ts';
 import { codeOf } from '../errors.ts';
+import { hexCrc } from './pointer.ts';
 
 export const SYNCED_FILE = 'SYNCED';
 
@@ -85,8 +85,4 @@ export async function readSyncedLogs(directory: string): Promise<SyncedLogs> {
 
 function numberOf(name: string): number {
   return Number.parseInt(name, 10);
-}
-
-function hexCrc(text: string): string {
-  return crc32(text).toString(16).padStart(8, '0');
 }

@@ -6,9 +6,8 @@ import { createReadStream, linkSync, readdirSync, readFileSync, rmSync, statSync
 import { link, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { assert } from '../../../../lib/base/assert.ts';
-import { replaceFile } from '../../../../lib/process/durable-files.ts';
+import { ignoreMissing, replaceFile } from '../../../../lib/process/durable-files.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
-import { codeOf } from '../errors.ts';
 import { LINK_TRIES, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 import { isSentName, type SentFile } from './file-stream.ts';
 
@@ -77,6 +76,7 @@ class Links {
       try {
         files.push({ name, sizeBytes: this.#link(name) });
       } catch (error) {
+        // RocksDB may have deleted the file since it was listed.
         ignoreMissing(error);
       }
     }
@@ -99,9 +99,4 @@ class Links {
     const found = statSync(path.join(this.#from, name), { throwIfNoEntry: false });
     return found && `${name} ${found.size}`;
   }
-}
-
-/** RocksDB has deleted a file since it was listed. */
-function ignoreMissing(error: unknown): void {
-  if (codeOf(error) !== 'ENOENT') throw error;
 }

@@ -7,7 +7,7 @@
 
 import { close, fdatasync, fstatSync, openSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout } from '../../../../lib/process/real-timers.ts';
+import { sleep } from '../../../../lib/process/real-timers.ts';
 import { NewestFiles } from '../files.ts';
 import { GROWING_TABLES_MAX, WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from '../limits.ts';
 
@@ -68,7 +68,7 @@ export class TableWriteback {
   async #syncPieces(tables: readonly OpenTable[]): Promise<void> {
     let hasGrown = false;
     for (const table of tables) if (await table.syncPiece(this.#sync)) hasGrown = true;
-    if (!hasGrown) await pause();
+    if (!hasGrown) await sleep(WRITEBACK_POLL_MS);
   }
 }
 
@@ -97,10 +97,4 @@ class OpenTable {
     // Closing a deleted file frees its space, which may take long.
     close(this.#fd, () => undefined);
   }
-}
-
-function pause(): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, WRITEBACK_POLL_MS);
-  });
 }
