@@ -31,8 +31,14 @@ export const TRIM_POLL_MS_MAX = 10_000;
 /** The part of the limit by which a process grows between two trims. */
 export const TRIM_STEP_FRACTION: number = 1 / 32;
 
-/** Freed buffers of this size or more are returned to the system. Socket buffers are smaller. */
+/** Under a small limit, freed buffers of this size are returned. Socket buffers are smaller. */
 export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;
+
+/** Under other limits, only buffers as large as the blocks of RocksDB's memtable are returned. */
+export const MEMTABLE_BLOCK_BYTES: number = 1 << 20;
+
+/** Free memory kept at the end of the heap, so that each large value does not grow it again. */
+export const KEPT_HEAP_END_BYTES: number = 8 << 20;
 
 /** The fastest level. Higher ones take three times as long for a fifth less. */
 export const GZIP_LEVEL = 1;

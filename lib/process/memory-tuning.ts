@@ -10,10 +10,17 @@ import {
 import { cLibrary } from './c-library.ts';
 import { returnFreedMemory } from './freed-memory.ts';
 import { collectIfDue, limitGarbage } from './garbage.ts';
-import { GARBAGE_POLL_MS, RETURNED_BUFFER_BYTES_MIN, TIGHT_MEMORY_FRACTION } from './limits.ts';
+import {
+  GARBAGE_POLL_MS,
+  KEPT_HEAP_END_BYTES,
+  MEMTABLE_BLOCK_BYTES,
+  RETURNED_BUFFER_BYTES_MIN,
+  TIGHT_MEMORY_FRACTION,
+} from './limits.ts';
 import { whileAwake } from './scheduler.ts';
 
 /** From glibc's malloc.h. */
+const M_TRIM_THRESHOLD = -1;
 const M_MMAP_THRESHOLD = -3;
 
 let kept: MemoryBudget | undefined;
@@ -32,8 +39,9 @@ export function keepToBudget(budget: MemoryBudget): void {
     whileAwake(GARBAGE_POLL_MS, collectIfDue);
   }
   if (flushBytes === FLUSH_BYTES_MAX) returnFreedMemory(limitBytes);
-  if (limitBytes >= 2 * MEMORY_LIMIT_BYTES_MIN) return;
-  returnLargeBuffers();
+  const isSmall = limitBytes < 2 * MEMORY_LIMIT_BYTES_MIN;
+  returnLargeBuffers(isSmall);
+  if (!isSmall) return;
   keepYoungGenerationSmall();
   // V8 resets the flag whenever it creates a heap.
   process.on('worker', (worker) => worker.once('online', keepYoungGenerationSmall));
@@ -44,10 +52,12 @@ function keepYoungGenerationSmall(): void {
   setFlagsFromString('--semi-space-growth-factor=1');
 }
 
-/** glibc would keep freed buffers for reuse, about 45 MB of them with large values. */
-function returnLargeBuffers(): void {
+/** glibc would keep freed buffers and memtables for reuse, 100 MB or more after a burst of writes. */
+function returnLargeBuffers(isSmall: boolean): void {
   try {
-    cLibrary().mallopt(M_MMAP_THRESHOLD, RETURNED_BUFFER_BYTES_MIN);
+    const { mallopt } = cLibrary();
+    mallopt(M_MMAP_THRESHOLD, isSmall ? RETURNED_BUFFER_BYTES_MIN : MEMTABLE_BLOCK_BYTES);
+    if (!isSmall) mallopt(M_TRIM_THRESHOLD, KEPT_HEAP_END_BYTES);
   } catch {
     // Another allocator, or koffi is not installed.
   }
