@@ -54,7 +54,7 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
 
 export const NOT_RUN: readonly Listed[] = [
   ['docs/performance.md', 'npm run bench', 'needs root and an idle machine for an hour'],
-  ['docs/large-stores.md', 'npm run bench', 'needs an idle machine for 45 minutes'],
+  ['docs/large-stores.md', 'npm run bench', 'needs root and an idle machine'],
   ['docs/s3.md', '"Rules"', 'settings of an Amazon S3 bucket; only parsed'],
   ...operator('install', 'needs a registry', 'skopeo'),
   ...operator('platforms', 'needs Argo CD', 'argocd-cm'),
