@@ -80,15 +80,8 @@ export const EVERYDAY: HeadlineTable = {
 };
 
 const SINGLE_LOADS: HeadlineTable = {
-  title: 'Throughput, starts and failover',
-  headlines: [
-    ...TOOL_LOADS.map(({ about, row }) => headline(about, row, 'rate', '/s')),
-    headline('the first 1,000 puts of a new cluster, 1 client', 'first-puts', 'rate', '/s'),
-    headline('p99 at 100 requests/s, with a CPU limit of 500m', 'quiet', 'p99 ms', 'ms'),
-    headline('resident memory of an empty member', 'fresh', 'memory MB', 'MB'),
-    headline("first write after the leader's kill -9", 'leader-kill', 'first write ms', 'ms'),
-    headline('start after kill -9, 1 million keys', 'large', 'restart after a kill ms', 'ms'),
-  ],
+  title: 'At full load',
+  headlines: TOOL_LOADS.map(({ about, row }) => headline(about, row, 'rate', '/s')),
 };
 
 export const HEADLINE_TABLES: readonly HeadlineTable[] = [UNDER_KUBERNETES, EVERYDAY, SINGLE_LOADS];

@@ -10,7 +10,7 @@ import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
 const USAGE = `usage: npm run bench -- [options]
-  --standard          the rows that docs/ publishes, in about 50 minutes; needs --newest and --tool
+  --standard          the rows that docs/ publishes, in about 40 minutes; needs --newest and --tool
   --rounds N          rounds per program (5)
   --seconds N         counted time of a load (5), after --warmup seconds (1)
   --workloads a,b     only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
@@ -33,12 +33,10 @@ const STANDARD = {
   experiments: [
     'kubernetes,everyday',
     'tool-put-split,tool-get-split,tool-put-features,tool-put-large,tool-put-lone',
-    'tool-list,tool-list-scattered,first-puts,quiet,fresh,leader-kill=3,tasks-4000,large',
+    'tool-list,tool-list-scattered',
   ].join(),
   etcd: 'none',
 };
-/** Three rounds of it would add five minutes to the standard set. */
-const ONCE_IN_STANDARD = 'large';
 
 const PATH_OPTIONS = ['--etcd', '--newest', '--ours', '--tool'];
 
@@ -92,9 +90,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     tool: values.tool ?? 'benchmark',
     scenarios: scenariosOf(values.workloads),
     memberCounts: members === 'none' ? [] : members.split(',').map(numberOf),
-    experiments: experimentsOf(values.experiments).map((one) =>
-      values.standard && one.row === ONCE_IN_STANDARD ? { ...one, isOnce: true } : one,
-    ),
+    experiments: experimentsOf(values.experiments),
     systems: chosenSystems(
       root,
       values.image ? { ...values, ours: buildImageLauncher(root) } : values,

@@ -24,13 +24,13 @@ const textOf = (...results: RowResult[]): string =>
 
 it('puts Kubernetes first, names the build of each table, and omits what was not measured', () => {
   const text = textOf(
-    result('quiet', 'old', 'p99 ms', [2]),
+    result('tool-put-lone', 'old', 'rate', [2]),
     result('kubernetes', 'new', 'p50 ms', [4]),
   );
   expect(text.match(/^(?:##|Commit) .*/gm)).toEqual([
     '## Under Kubernetes',
     'Commit new on two cores, beside etcd 3.7.1.',
-    '## Throughput, starts and failover',
+    '## At full load',
     'Commit old on two cores, beside etcd 3.7.1.',
   ]);
   expect(text).toContain('| 200 writes a second: p50 | 4 ms | 8 ms | 0.50 |');

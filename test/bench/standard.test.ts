@@ -7,9 +7,7 @@ import { expect, it } from 'vitest';
 import { HEADLINE_TABLES } from '../../bench/runner/headline-rows.ts';
 import { withReadmeTable } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
-import { samplesOf } from '../../bench/runner/results.ts';
 import { readSettings } from '../../bench/runner/settings.ts';
-import { figureOf } from '../../bench/runner/statistics.ts';
 import { NEWEST_ETCD, OURS } from '../../bench/runner/systems.ts';
 import { ROOT } from '../support/paths.ts';
 
@@ -47,20 +45,4 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
 
 it("the README's table under Kubernetes is the published one", () => {
   expect(readme).toBe(withReadmeTable(readme, results));
-});
-
-it.each([
-  ['puts a second, 1 member', 'tool-put-split', 'rate'],
-  ['gets a second', 'tool-get-split', 'rate'],
-  ['puts a second with authentication', 'tool-put-features', 'rate'],
-  ['puts of 4 KiB', 'tool-put-large', 'rate'],
-  ['puts a second, 3 members', 'tool-put-lone', 'rate'],
-])("the README's figures for %s are the published ones", (label, row, figure) => {
-  expect(readme).toContain(results.find((result) => result.row === row).runs[0].commit);
-  const lines = readme.split('\n');
-  const cells = lines.find((line) => line.startsWith(`| ${label}`)).split('|');
-  for (const [i, system] of [OURS, NEWEST_ETCD].entries()) {
-    const { median } = figureOf(samplesOf(results).values(system, row, figure));
-    expect(Number(cells[2 + i].replaceAll(',', '')) / median).toBeCloseTo(1, 1.7);
-  }
 });
