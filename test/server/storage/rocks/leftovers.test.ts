@@ -8,8 +8,8 @@ import { openStore, replaceContents } from './temporary-store.ts';
 it('keeps the files of a replaced database until it has closed', async () => {
   const store = await openStore();
   const old = store.liveGeneration;
-  let endCall;
-  void old.borrowers.track(new Promise((resolve) => (endCall = resolve)));
+  let endCall: () => void;
+  void old.borrowers.track(new Promise<void>((resolve) => (endCall = resolve)));
   await replaceContents(store, []);
   const removed = store.removeLeftovers();
   // This takes many more turns of the thread pool than the removal of a directory.
