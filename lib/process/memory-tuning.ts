@@ -52,7 +52,7 @@ function keepYoungGenerationSmall(): void {
   setFlagsFromString('--semi-space-growth-factor=1');
 }
 
-/** glibc would keep freed buffers and memtables for reuse, 100 MB or more after a burst of writes. */
+/** glibc would keep freed buffers and memtables for reuse: 100 MB after a burst of writes. */
 function returnLargeBuffers(isSmall: boolean): void {
   try {
     const { mallopt } = cLibrary();

@@ -93,8 +93,8 @@ export class MemoryLog {
   }
 
   /**
-   * Appends an entry. Small data is copied, because it arrives as a view of a buffer that also holds
-   * messages and responses, which the log would retain without counting them.
+   * Appends an entry. Small data is copied, because it arrives as a view of a buffer that also
+   * holds messages and responses, which the log would retain without counting them.
    */
   push({ type, term, index, data }: Entry): void {
     const kept = data.length > SLAB_PIECE_BYTES_MAX ? data : this.#slab.copy(data);

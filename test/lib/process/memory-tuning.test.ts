@@ -1,5 +1,5 @@
-// Goal: a process without a tight limit does not keep freed memtables. A failure means a member that
-// stays at the size of its largest burst of writes.
+// Goal: a process without a tight limit does not keep freed memtables. A failure means a member
+// that stays at the size of its largest burst of writes.
 import { expect, it } from 'vitest';
 import { ROOT } from '../../support/paths.ts';
 import { mustRun } from '../../support/run.ts';

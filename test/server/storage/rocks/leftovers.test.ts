@@ -1,5 +1,5 @@
 // Goal: a start that has replaced the database removes the old one only after closing it. A failure
-// means a start that fails now and then, because RocksDB creates a file in a half-deleted directory.
+// means a start that fails now and then, because RocksDB creates a file during the deletion.
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
