@@ -84,9 +84,6 @@ export const MESSAGE_LENGTH_MAX = 1_200;
 /** One read of the store ends with the record that reaches this size: a millisecond of copying. */
 export const STORE_READ_BYTES: number = 1024 * 1024;
 
-/** The value cache holds 25,000 small values. Others come from the memtable or the page cache. */
-export const VALUE_CACHE_BYTES: number = 8 * 1024 * 1024;
-
 /** Each recipient costs a key exchange for every encrypted file, and a line in every status. */
 export const AGE_RECIPIENTS_MAX = 16;
 

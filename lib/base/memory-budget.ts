@@ -1,8 +1,6 @@
 // Divides a member's memory limit among its uses. The server applies the result, the manual's table
 // is generated from it, and the operator checks pod limits against the same minimum.
 
-import { VALUE_CACHE_BYTES } from './limits.ts';
-
 const MIB = 1024 * 1024;
 
 /** Node.js, RocksDB and the smallest shares take most of this under load. */
@@ -100,7 +98,7 @@ export function memoryBudgetOf(limitBytes: number): MemoryBudget {
   return {
     limitBytes,
     flushBytes: limitBytes >= ROOMY_LIMIT_BYTES ? FLUSH_BYTES_MAX : share(32),
-    valueCacheBytes: VALUE_CACHE_BYTES,
+    valueCacheBytes: Math.min(32 * MIB, share(32)),
     raftLogBytes: Math.min(64 * MIB, share(32)),
     catchUpBytes: share(8),
     requestBytes: share(8),

@@ -156,7 +156,7 @@ function createStore({ config, host, storage }: Opened): MvccStore {
     config.compactionSleepIntervalMs !== COMPACTION_SLEEP_INTERVAL_MS_DEFAULT;
   return new MvccStore(backend, {
     engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
-    valueCacheBytes,
+    valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
     loadedBytesMax: findMemoryBudget(config).loadedBytes,
     streamedBytesMin: findMemoryBudget(config).builtResponseBytes,
     watchSeed: host.random(2 ** 32),

@@ -48,6 +48,12 @@ export const RESTORE_BATCH_RECORDS = 2000;
 /** Compaction hashes remembered. etcd: server/storage/mvcc/hash.go hashStorageMaxSize. */
 export const COMPACTION_HASHES_MAX = 10;
 
+/**
+ * Default budget of the value cache, half for written values and half for read values. Each half
+ * holds fifty thousand small values.
+ */
+export const VALUE_CACHE_BYTES: number = 32 << 20;
+
 /** Slots of the value cache, a power of two; a slot costs 24 bytes. */
 export const VALUE_CACHE_SLOTS: number = 1 << 16;
 

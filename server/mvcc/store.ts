@@ -7,7 +7,7 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
-import { STORE_READ_BYTES, VALUE_CACHE_BYTES } from '../../lib/base/limits.ts';
+import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { CompactionJob, HashKvJob, type JobHost, type WalkEngines } from './background-jobs.ts';
 import { fitCheckpoint, type IndexCheckpoint } from './checkpoint-reader.ts';
 import type { WatchSource } from './event-batch.ts';
@@ -15,7 +15,7 @@ import { IndexBuilder } from './index-builder.ts';
 import { type CheckpointHost, CheckpointJob, type LeaseOf } from './index-checkpoint.ts';
 import { KeyIndex } from './key-index.ts';
 import { CompactionHashes, type KeyValueHash } from './kv-hasher.ts';
-import { CHECKPOINT_SLICE_RECORDS } from './limits.ts';
+import { CHECKPOINT_SLICE_RECORDS, VALUE_CACHE_BYTES } from './limits.ts';
 import { MvccStats } from './mvcc-stats.ts';
 import {
   FINISHED_COMPACT_KEY,
@@ -236,15 +236,14 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
       mains.length = 0;
       subs.length = 0;
     }
-    for (let i = from, copiedBytes = 0; i < to && copiedBytes < STORE_READ_BYTES; i++) {
+    for (let i = from; i < to; i++) {
       const cached = this.cache.get(main[i] as number, sub[i] as number);
       into[into.length] = cached ?? NOT_LOADED;
-      copiedBytes += cached?.length ?? 0;
       if (cached !== undefined) continue;
       mains.push(main[i] as number);
       subs.push(sub[i] as number);
     }
-    this.stats.cacheHits += into.length - first - mains.length;
+    this.stats.cacheHits += to - from - mains.length;
     if (mains.length > 0) this.#loadMissing(columns, into, first);
     return from + into.length - first;
   }
@@ -277,7 +276,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.stats.cacheMisses++;
     const value = this.#backend.getRevision(main, sub);
     if (value === undefined) throw this.#missing(main, sub, revision);
-    this.cache.add(main, sub, value);
+    this.cache.addRead(main, sub, value);
     return value;
   }
 
@@ -432,7 +431,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
       if (value === undefined) throw this.#missing(main, sub, readRevision);
       while (into[gap] !== NOT_LOADED) gap++;
       into[gap] = value;
-      if (!isReadOnce) this.cache.add(main, sub, value);
+      if (!isReadOnce) this.cache.addRead(main, sub, value);
     }
     if (values.length < mains.length) into.length = into.indexOf(NOT_LOADED, gap);
   }

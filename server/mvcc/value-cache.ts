@@ -1,78 +1,134 @@
-// Caches recently written or read KeyValues so that hot keys do not reach the backend. The values
-// are copied into one ring buffer. As separate objects they would retain the buffers that they are
-// views of, and live just long enough to remain garbage until a full collection.
-//
-//   ring:  [ value 8 | value 9 | .. | rest of value 4 | value 5 | .. | value 7 | unused ]
-//          0                        next                                       length
-//
-// A table that is direct-mapped by revision has the place of each value. A place is a cumulative
-// byte offset, so it alone shows whether the value was overwritten.
+// Caches recently written or read KeyValues so that hot keys do not reach the backend. The table is
+// direct-mapped by revision: a newer value overwrites its slot, and consecutive revisions get
+// different slots. Written values are stored as bytes (written-values.ts), since most are never
+// read. Read values are retained as returned, and a ring of slots evicts them in FIFO order to
+// bound their size.
 
-import { copyToSlab } from '../../lib/base/slab.ts';
 import { VALUE_CACHE_ITEM_BYTES_MAX, VALUE_CACHE_SLOTS } from './limits.ts';
+import { NO_PLACE, WrittenValues } from './written-values.ts';
 
 /** No encoded KeyValue is smaller. */
 const VALUE_BYTES_MIN = 16;
 
 export class ValueCache {
-  readonly #buffer: ArrayBuffer;
-  readonly #ring: Uint8Array;
-  /** Cumulative bytes used. The ring holds the most recent of them. */
-  #end = 0;
+  readonly #budgetBytes: number;
+  readonly #slots: number;
   readonly #mains: Float64Array;
   readonly #subs: Uint32Array;
+  /** Values that were read. */
+  readonly #values: (Uint8Array | undefined)[];
+  /** Values that were written and not read yet: where they are, and how long. */
+  readonly #written: WrittenValues;
   readonly #places: Float64Array;
   readonly #lengths: Uint32Array;
+  /** Slots in read order. A slot that was filled twice appears twice; see #order. */
+  readonly #ring: Uint32Array;
+  /** The ring position at which each slot was last filled. Its earlier positions are stale. */
+  readonly #order: Uint32Array;
+  #head = 0;
+  #tail = 0;
+  #bytes = 0;
 
-  /** The memory becomes resident only when it is written. */
-  constructor(sizeBytes: number) {
-    const slots = slotCountFor(sizeBytes);
-    this.#buffer = new ArrayBuffer(sizeBytes);
-    this.#ring = new Uint8Array(this.#buffer);
-    this.#mains = new Float64Array(slots);
-    this.#subs = new Uint32Array(slots);
-    this.#places = new Float64Array(slots);
-    this.#lengths = new Uint32Array(slots);
+  /** The budget is split evenly between read and written values. */
+  constructor(budgetBytes: number) {
+    this.#budgetBytes = budgetBytes >>> 1;
+    this.#slots = slotCountFor(budgetBytes);
+    this.#mains = new Float64Array(this.#slots);
+    this.#subs = new Uint32Array(this.#slots);
+    this.#values = new Array(this.#slots).fill(undefined);
+    this.#written = new WrittenValues(budgetBytes >>> 1);
+    this.#places = new Float64Array(this.#slots).fill(NO_PLACE);
+    this.#lengths = new Uint32Array(this.#slots);
+    this.#ring = new Uint32Array(this.#slots);
+    this.#order = new Uint32Array(this.#slots);
   }
 
-  /** Returns a short-lived copy of the value of a revision. */
+  /** Bytes of the values held because they were read. */
+  get sizeBytes(): number {
+    return this.#bytes;
+  }
+
   get(main: number, sub: number): Uint8Array | undefined {
-    const slot = this.#slotOf(main, sub);
+    const slot = slotOf(main, sub, this.#slots);
     if (this.#mains[slot] !== main || this.#subs[slot] !== sub) return undefined;
-    const place = this.#places[slot] as number;
-    const size = this.#ring.length;
-    if (place < this.#end - size) return undefined;
-    return copyToSlab(new Uint8Array(this.#buffer, place % size, this.#lengths[slot]));
+    return this.#values[slot] ?? this.#firstRead(slot);
   }
 
-  /** Copies a value in, unless it is large or would take half of the ring. */
-  add(main: number, sub: number, value: Uint8Array): void {
-    const size = this.#ring.length;
-    if (value.length > VALUE_CACHE_ITEM_BYTES_MAX || 2 * value.length >= size) return;
-    const roomBytes = size - (this.#end % size);
-    const place = value.length > roomBytes ? this.#end + roomBytes : this.#end;
-    this.#ring.set(value, place % size);
-    this.#end = place + value.length;
-    const slot = this.#slotOf(main, sub);
-    this.#mains[slot] = main;
-    this.#subs[slot] = sub;
-    this.#places[slot] = place;
+  /** Remembers a value that was read; it must not change afterwards. */
+  addRead(main: number, sub: number, value: Uint8Array): void {
+    if (value.length > VALUE_CACHE_ITEM_BYTES_MAX || this.#budgetBytes === 0) return;
+    const slot = this.#claim(main, sub);
+    this.#places[slot] = NO_PLACE;
+    this.#keep(slot, value);
+  }
+
+  /** Remembers a value that was written, by its bytes. */
+  addWritten(main: number, sub: number, value: Uint8Array): void {
+    if (value.length > VALUE_CACHE_ITEM_BYTES_MAX || this.#budgetBytes === 0) return;
+    const slot = this.#claim(main, sub);
+    this.#places[slot] = this.#written.add(value);
     this.#lengths[slot] = value.length;
   }
 
-  /** Called when the store is replaced. No record has the main revision 0. */
+  /** Called when the store is replaced. */
   clear(): void {
+    this.#values.fill(undefined);
+    this.#places.fill(NO_PLACE);
     this.#mains.fill(0);
+    this.#head = 0;
+    this.#tail = 0;
+    this.#bytes = 0;
   }
 
-  #slotOf(main: number, sub: number): number {
-    return (main + sub * 7919) & (this.#mains.length - 1);
+  /** Returns a revision's slot after evicting its previous value. */
+  #claim(main: number, sub: number): number {
+    const slot = slotOf(main, sub, this.#slots);
+    const old = this.#values[slot];
+    if (old !== undefined) {
+      this.#bytes -= old.length;
+      this.#values[slot] = undefined;
+    }
+    this.#mains[slot] = main;
+    this.#subs[slot] = sub;
+    return slot;
+  }
+
+  /** Retains the copy, because a value read once is likely to be read again. */
+  #firstRead(slot: number): Uint8Array | undefined {
+    const value = this.#written.copy(this.#places[slot] as number, this.#lengths[slot] as number);
+    if (value !== undefined) this.#keep(slot, value);
+    return value;
+  }
+
+  #keep(slot: number, value: Uint8Array): void {
+    this.#values[slot] = value;
+    this.#bytes += value.length;
+    // Marked first: when the ring is full, the oldest position may be of this very slot.
+    this.#order[slot] = this.#head;
+    if (this.#head - this.#tail === this.#slots) this.#dropOldest();
+    this.#ring[this.#head & (this.#slots - 1)] = slot;
+    this.#head++;
+    while (this.#bytes > this.#budgetBytes) this.#dropOldest();
+  }
+
+  #dropOldest(): void {
+    const position = this.#tail++;
+    const slot = this.#ring[position & (this.#slots - 1)] as number;
+    const value = this.#values[slot];
+    // Positions are kept modulo 2^32; a ring of 2^16 places cannot confuse two of them.
+    if (value === undefined || this.#order[slot] !== position >>> 0) return;
+    this.#bytes -= value.length;
+    this.#values[slot] = undefined;
   }
 }
 
-/** A power of two: as many slots as the ring can fill. */
-function slotCountFor(sizeBytes: number): number {
+/** A power of two: as many slots as the budget can fill. */
+function slotCountFor(budgetBytes: number): number {
   let slots = 1;
-  while (slots < VALUE_CACHE_SLOTS && slots * VALUE_BYTES_MIN < sizeBytes) slots *= 2;
+  while (slots < VALUE_CACHE_SLOTS && slots * VALUE_BYTES_MIN < budgetBytes) slots *= 2;
   return slots;
+}
+
+function slotOf(main: number, sub: number, slots: number): number {
+  return (main + sub * 7919) & (slots - 1);
 }

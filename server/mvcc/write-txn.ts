@@ -126,7 +126,7 @@ export class WriteTxn implements TxnChanges {
     const bytes = this.#writer.encode(key, value, index.create, main, index.version, lease);
     index.noteSize(row, main, sub, bytes.length);
     target.backend.putRevision(main, sub, false, bytes);
-    target.cache.add(main, sub, bytes);
+    target.cache.addWritten(main, sub, bytes);
     target.stats.puts++;
     target.stats.putBytes += key.length + value.length;
     this.#keep(row, index.version === 1 ? CREATE : 0, bytes);

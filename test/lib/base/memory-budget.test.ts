@@ -32,7 +32,7 @@ it('stops shrinking at the minimum, and caches stop growing at 2 GiB', () => {
   expect(memoryBudgetOf(1)).toEqual({ ...memoryBudgetOf(MEMORY_LIMIT_BYTES_MIN), limitBytes: 1 });
   expect(memoryBudgetOf(2 ** 40)).toMatchObject({
     flushBytes: 64 * MIB,
-    valueCacheBytes: 8 * MIB,
+    valueCacheBytes: 32 * MIB,
     raftLogBytes: 64 * MIB,
   });
 });
@@ -41,14 +41,14 @@ it('takes what the indexes lack from the log, and no more', () => {
   const budget = memoryBudgetOf(1024 * MIB);
   const sharesAt = (mebibytes: number, unused = []) =>
     Object.values(fitShares(budget, { indexBytes: mebibytes * MIB, unused })).map((n) => n / MIB);
-  expect(memoryUsesOf(budget).keys).toBe(124 * MIB);
-  expect([124, 174, 224, 5000].map((mebibytes) => sharesAt(mebibytes))).toEqual([
+  expect(memoryUsesOf(budget).keys).toBe(100 * MIB);
+  expect([100, 150, 200, 5000].map((mebibytes) => sharesAt(mebibytes))).toEqual([
     [128, 32],
     [78, 32],
     [32, 28],
     [32, 8],
   ]);
-  expect(sharesAt(224, ['archive', 'upload'])).toEqual([128, 32]);
+  expect(sharesAt(200, ['archive', 'upload'])).toEqual([128, 32]);
 });
 
 it.each([

@@ -147,18 +147,6 @@ describe('store', () => {
     expect(store.stats.cacheHits).toBe(1);
   });
 
-  it('copies about one read of cached values at a time', () => {
-    const store = openStore(new SimBackend());
-    for (let i = 0; i < 100; i++) put(store, `k${i}`, 'x'.repeat(32 * 1024));
-    const columns = new RevisionColumns();
-    store.select(FROM_ZERO, FROM_ZERO, ALL, columns);
-    const values: Uint8Array[] = [];
-    expect([store.loadSome(columns, 0, 100, values), values.length]).toEqual([32, 32]);
-    store.load(columns, 32, 100, values);
-    expect(new Set(values.map((value) => plain(value).key)).size).toBe(100);
-    expect([store.stats.cacheHits, store.stats.cacheMisses]).toEqual([100, 0]);
-  });
-
   it('stops when a record is missing or broken', () => {
     const backend = new SimBackend();
     const store = openStore(backend, { valueCacheBytes: 0 });
