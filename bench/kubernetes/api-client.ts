@@ -1,5 +1,5 @@
-// A client of kube-apiserver. Like Kubernetes' own, it sends all requests over one HTTP/2
-// connection. It does not retry, so every failure is seen.
+// A client of kube-apiserver. Like Kubernetes' own, it opens a further HTTP/2 connection only when
+// the others are full. It does not retry, so every failure is seen.
 
 import { readFileSync } from 'node:fs';
 import {
@@ -11,6 +11,8 @@ import {
 
 /** Longer than the API server's own limit of 60 s, so that its answer comes first. */
 const REQUEST_MS_MAX = 70_000;
+/** The API server's limit for a connection. Node.js would queue further requests. */
+const STREAMS_MAX = 100;
 
 export interface ApiObject {
   readonly metadata: {
@@ -30,10 +32,15 @@ interface Kubeconfig {
   readonly users: readonly [{ user: { token: string } }];
 }
 
+interface OpenConnection {
+  readonly session: ClientHttp2Session;
+  streamCount: number;
+}
+
 export class ApiClient {
   readonly #open: () => ClientHttp2Session;
   readonly #token: string;
-  #session: ClientHttp2Session | undefined;
+  #connections: OpenConnection[] = [];
 
   constructor(kubeconfig: string) {
     // Written by test/kubernetes/control-plane.ts.
@@ -100,16 +107,24 @@ export class ApiClient {
 
   /** The next request connects again. */
   disconnect(): void {
-    this.#session?.destroy();
+    for (const { session } of this.#connections) session.destroy();
   }
 
   #send(method: string, path: string, body?: object): ClientHttp2Stream {
-    if (this.#session === undefined || this.#session.destroyed || this.#session.closed) {
-      this.#session = this.#open();
-    }
-    const stream = this.#session.request(this.#headersOf(method, path));
+    const connection = this.#connectionWithRoom();
+    const stream = connection.session.request(this.#headersOf(method, path));
+    connection.streamCount++;
+    stream.once('close', () => connection.streamCount--);
     if (body !== undefined) stream.end(JSON.stringify(body));
     return stream.setEncoding('utf8');
+  }
+
+  #connectionWithRoom(): OpenConnection {
+    const open = this.#connections.filter(({ session }) => !session.destroyed && !session.closed);
+    const found = open.find(({ streamCount }) => streamCount < STREAMS_MAX);
+    const connection = found ?? { session: this.#open(), streamCount: 0 };
+    this.#connections = found === undefined ? [...open, connection] : open;
+    return connection;
   }
 
   #headersOf(method: string, path: string): OutgoingHttpHeaders {

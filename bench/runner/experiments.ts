@@ -126,7 +126,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
   {
     row: 'kubernetes',
     section: 'Under Kubernetes',
-    about: 'three members with mutual TLS under kube-apiserver, SIZE Pods',
+    about: 'three members with mutual TLS and one port under kube-apiserver, SIZE Pods',
     size: 50_000,
     run: runKubernetes,
   },

@@ -36,10 +36,10 @@ export const UNDER_KUBERNETES: HeadlineTable = {
   title: 'Under Kubernetes',
   headlines: [
     kubernetes('start of the API server on the Pods', 'API server start, s', 's'),
-    kubernetes('200 writes a second: p50', 'p50 ms', 'ms'),
-    kubernetes('200 writes a second: p99', 'p99 ms', 'ms'),
-    kubernetes('200 writes a second: p99 until the watch event', 'events: p99 ms', 'ms'),
-    kubernetes('200 writes a second: p99 during a compaction', 'compaction: p99 ms', 'ms'),
+    kubernetes('200 writes a second, before the Pods: p50', 'p50 ms', 'ms'),
+    kubernetes('200 writes a second, before the Pods: p99', 'p99 ms', 'ms'),
+    kubernetes('the same, p99 until the watch event', 'events: p99 ms', 'ms'),
+    kubernetes('the same with the Pods, p99 during a compaction', 'compaction: p99 ms', 'ms'),
     kubernetes(
       'processor time of a minute with 50 Pod updates a second',
       'Pod updates: CPU s',
