@@ -3,6 +3,9 @@
 // server/apply enforces them. etcd: server/etcdserver/api/v3alarm/alarms.go.
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { sizeAlarmMember, writeAlarmMember } from '../../lib/proto/gen/rpc.ts';
+import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 
 /** etcdserverpb.AlarmType NONE. It is never raised; in a query it means all types. */
 const ALL_KINDS = 0;
@@ -71,51 +74,26 @@ export class AlarmStore {
   }
 }
 
-const ALARM_BYTES_MAX = 2 * 11;
-
-/** The key of an alarm: zero fields are left out, as in every proto3 message. */
+/** Returns the key of an alarm. */
 export function encodeAlarm(alarm: Alarm): Uint8Array {
-  const out = new Uint8Array(ALARM_BYTES_MAX);
-  const o = writeField(1, alarm.memberId, out, 0);
-  return out.slice(0, writeField(2, BigInt(alarm.alarm), out, o));
-}
-
-function writeField(field: number, value: bigint, out: Uint8Array, offset: number): number {
-  if (value === 0n) return offset;
-  let o = offset;
-  let rest = value;
-  out[o++] = field << 3;
-  while (rest > 0x7fn) {
-    out[o++] = Number(rest & 0x7fn) | 0x80;
-    rest >>= 7n;
-  }
-  out[o++] = Number(rest);
-  return o;
+  const key = new Uint8Array(sizeAlarmMember(alarm));
+  writeAlarmMember(alarm, key, 0);
+  return key;
 }
 
 /** Reads the key of an alarm. Throws AlarmRecordError. */
 export function decodeAlarm(bytes: Uint8Array): Alarm {
-  let memberId = 0n;
-  let alarm = 0n;
-  let at = 0;
-  while (at < bytes.length) {
-    const tag = bytes[at++] as number;
-    if (tag !== 0x08 && tag !== 0x10) {
-      throw new AlarmRecordError(`alarm record with a field tagged ${tag}`);
+  const found = { memberId: 0n, alarm: 0 };
+  const reader = new Reader(bytes, 0, bytes.length);
+  try {
+    while (reader.pos < bytes.length) {
+      const tag = reader.tag();
+      if (tag === 0x08) found.memberId = reader.uint64Id();
+      else if (tag === 0x10) found.alarm = reader.int32();
+      else throw new DecodeError(`a field tagged ${tag}`);
     }
-    let value = 0n;
-    let shift = 0n;
-    let byte: number | undefined;
-    do {
-      byte = bytes[at++];
-      if (byte === undefined || shift > 63n) {
-        throw new AlarmRecordError(`alarm record of ${bytes.length} bytes ends in a number`);
-      }
-      value |= BigInt(byte & 0x7f) << shift;
-      shift += 7n;
-    } while (byte >= 0x80);
-    if (tag === 0x08) memberId = BigInt.asUintN(64, value);
-    else alarm = BigInt.asIntN(32, value);
+  } catch (cause) {
+    throw new AlarmRecordError(`alarm record: ${messageOf(cause)}`);
   }
-  return { memberId, alarm: Number(alarm) };
+  return found;
 }

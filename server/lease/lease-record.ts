@@ -1,6 +1,9 @@
-// Encodes stored leases. The key is the ID as 8 big-endian bytes; the value is leasepb.Lease {ID 1,
-// TTL 2, RemainingTTL 3} as varints, omitting zeros. Not generated, because this folder imports no
-// codec.
+// Encodes and decodes stored leases. The key is the ID as 8 big-endian bytes; the value is
+// leasepb.Lease {ID 1, TTL 2, RemainingTTL 3}. Decoding is by hand, to refuse unknown fields.
+
+import { messageOf } from '../../lib/base/message-of.ts';
+import { sizeLease, writeLease } from '../../lib/proto/gen/lease.ts';
+import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 
 /** A stored lease is corrupt and cannot be decoded. */
 export class LeaseRecordError extends Error {
@@ -14,9 +17,6 @@ export interface LeaseRecord {
   readonly remainingTtlSeconds: number;
 }
 
-const VARINT_BYTES_MAX = 10;
-const ids = new DataView(new ArrayBuffer(8));
-
 /** The key of a lease in its bucket. */
 export function leaseKey(id: bigint): Uint8Array {
   const key = new Uint8Array(8);
@@ -25,63 +25,27 @@ export function leaseKey(id: bigint): Uint8Array {
 }
 
 export function encodeLeaseRecord(record: LeaseRecord): Uint8Array {
-  const out = new Uint8Array(3 * (1 + VARINT_BYTES_MAX));
-  ids.setBigInt64(0, record.id);
-  let o = writeField(1, ids.getUint32(0), ids.getUint32(4), out, 0);
-  o = writeNumber(2, record.ttlSeconds, out, o);
-  o = writeNumber(3, record.remainingTtlSeconds, out, o);
-  return out.slice(0, o);
-}
-
-function writeNumber(field: number, value: number, out: Uint8Array, offset: number): number {
-  return writeField(field, Math.floor(value / 2 ** 32), value % 2 ** 32, out, offset);
-}
-
-function writeField(
-  field: number,
-  high: number,
-  low: number,
-  out: Uint8Array,
-  offset: number,
-): number {
-  if (high === 0 && low === 0) return offset;
-  let o = offset;
-  let hi = high;
-  let lo = low;
-  out[o++] = field << 3;
-  while (hi !== 0 || lo > 0x7f) {
-    out[o++] = (lo & 0x7f) | 0x80;
-    lo = ((lo >>> 7) | (hi << 25)) >>> 0;
-    hi >>>= 7;
-  }
-  out[o++] = lo;
-  return o;
+  const lease = { id: record.id, ttl: record.ttlSeconds, remainingTtl: record.remainingTtlSeconds };
+  const bytes = new Uint8Array(sizeLease(lease));
+  writeLease(lease, bytes, 0);
+  return bytes;
 }
 
 /** Reads a stored lease. Throws LeaseRecordError. */
 export function decodeLeaseRecord(bytes: Uint8Array): LeaseRecord {
-  const fields = [0n, 0n, 0n, 0n];
-  let at = 0;
-  while (at < bytes.length) {
-    const tag = bytes[at++] as number;
-    const field = tag >>> 3;
-    if ((tag & 7) !== 0 || field < 1 || field > 3) {
-      throw new LeaseRecordError(`lease record with a field tagged ${tag}`);
+  const record = { id: 0n, ttlSeconds: 0, remainingTtlSeconds: 0 };
+  const reader = new Reader(bytes, 0, bytes.length);
+  try {
+    while (reader.pos < bytes.length) {
+      const tag = reader.tag();
+      if (tag === 0x08) record.id = reader.int64Id();
+      else if (tag === 0x10) record.ttlSeconds = reader.int64();
+      else if (tag === 0x18) record.remainingTtlSeconds = reader.int64();
+      else throw new DecodeError(`a field tagged ${tag}`);
     }
-    let value = 0n;
-    let shift = 0n;
-    for (;;) {
-      const byte = bytes[at++];
-      if (byte === undefined || shift > 63n) {
-        throw new LeaseRecordError(`lease record of ${bytes.length} bytes ends in a number`);
-      }
-      value |= BigInt(byte & 0x7f) << shift;
-      shift += 7n;
-      if (byte < 0x80) break;
-    }
-    fields[field] = BigInt.asIntN(64, value);
+  } catch (cause) {
+    throw new LeaseRecordError(`lease record: ${messageOf(cause)}`);
   }
-  const [, id = 0n, ttl = 0n, remaining = 0n] = fields;
-  if (id === 0n) throw new LeaseRecordError('lease record without an id');
-  return { id, ttlSeconds: Number(ttl), remainingTtlSeconds: Number(remaining) };
+  if (record.id === 0n) throw new LeaseRecordError('lease record without an id');
+  return record;
 }

@@ -1,9 +1,9 @@
 // Goal: alarms are raised, lowered and remembered as in etcd. Method: a store over a backend in
-// memory, the generated codec as a second opinion on the stored bytes. A failure means a full
-// member that takes writes, or one that never takes them again.
+// memory, and worked examples of the stored bytes. A failure means a full member that takes
+// writes, or one that never takes them again.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AlarmType, encodeAlarmMember } from '../../../lib/proto/gen/rpc.ts';
+import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import {
   AlarmRecordError,
   AlarmStore,
@@ -45,16 +45,20 @@ describe('alarms', () => {
   });
 
   it('have the numbers of the protocol', () => {
-    expect(Object.values(AlarmType)).toEqual(Object.values(AlarmType));
+    expect(Object.values(AlarmType)).toEqual([0, 1, 2]);
   });
 });
 
 describe('stored alarms', () => {
-  it('equal the general codec and are read back', () => {
+  it('have the bytes of etcdserverpb.AlarmMember', () => {
+    expect([...encodeAlarm({ memberId: 300n, alarm: 2 })]).toEqual([0x08, 0xac, 0x02, 0x10, 0x02]);
+    expect([...encodeAlarm({ memberId: 0n, alarm: 1 })]).toEqual([0x10, 0x01]);
+  });
+
+  it('are read back', () => {
     fc.assert(
       fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.nat(200), (memberId, alarm) => {
         const bytes = encodeAlarm({ memberId, alarm });
-        expect(bytes).toEqual(encodeAlarmMember({ memberId, alarm }));
         expect(decodeAlarm(bytes)).toEqual({ memberId, alarm });
       }),
     );

@@ -1,10 +1,9 @@
 // Goal: users and roles are stored as etcd stores them, and read whatever bytes there are. Method:
-// random records, the generated codec as a second opinion. A failure means members whose stores
-// differ, or users that are gone after a takeover.
+// worked examples and random records. A failure means members whose stores differ, or users that
+// are gone after a takeover.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
-import * as generated from '../../../lib/proto/gen/auth.ts';
 import {
   AuthRecordError,
   decodeRole,
@@ -33,26 +32,23 @@ const role: fc.Arbitrary<Role> = fc.record({
 });
 
 describe('stored users and roles', () => {
-  it('have the bytes of the generated codec', () => {
-    fc.assert(
-      fc.property(user, (one) => {
-        const stored = encodeUser(one);
-        expect(stored).toEqual(
-          new Uint8Array(generated.encodeUser({ ...one, name: utf8Bytes(one.name) })),
-        );
-        expect(decodeUser(stored)).toEqual(one);
-      }),
+  it('have the bytes of authpb.User and authpb.Role', () => {
+    const options = { noPassword: false };
+    const stored = encodeUser({ name: 'a', password: utf8Bytes('p'), roles: ['r', ''], options });
+    expect(Buffer.from(stored).toString('hex')).toBe('0a01611201701a01721a002200');
+    const permissions = [{ permType: 1, key: utf8Bytes('a'), rangeEnd: utf8Bytes('b') }];
+    expect(Buffer.from(encodeRole({ name: 'r', permissions })).toString('hex')).toBe(
+      '0a0172120808011201611a0162',
     );
-    fc.assert(
-      fc.property(role, (one) => {
-        const stored = encodeRole(one);
-        const keyPermission = one.permissions;
-        expect(stored).toEqual(
-          new Uint8Array(generated.encodeRole({ name: utf8Bytes(one.name), keyPermission })),
-        );
-        expect(decodeRole(stored)).toEqual(one);
-      }),
-    );
+  });
+
+  it('are read back', () => {
+    fc.assert(fc.property(user, (one) => void expect(decodeUser(encodeUser(one))).toEqual(one)));
+    fc.assert(fc.property(role, (one) => void expect(decodeRole(encodeRole(one))).toEqual(one)));
+  });
+
+  it('may name a role that is not UTF-8', () => {
+    expect(decodeUser(new Uint8Array([0x1a, 0x01, 0xff])).roles).toEqual(['\ufffd']);
   });
 
   it('are read or refused, whatever the bytes', () => {

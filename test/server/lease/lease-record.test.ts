@@ -1,9 +1,7 @@
-// Goal: stored leases are what Go's tools and members store. Method: the worked bytes, the
-// generated codec of lib/proto as a second opinion, damaged records. A failure means leases lost
-// or mistaken on restart.
+// Goal: stored leases are what Go's tools and members store. Method: the worked bytes, random
+// leases and damaged records. A failure means leases lost or mistaken on restart.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { encodeLease } from '../../../lib/proto/gen/lease.ts';
 import {
   decodeLeaseRecord,
   encodeLeaseRecord,
@@ -17,9 +15,13 @@ describe('lease records', () => {
     expect([...leaseKey(-2n)]).toEqual([255, 255, 255, 255, 255, 255, 255, 254]);
     const record = { id: 1n, ttlSeconds: 60, remainingTtlSeconds: 0 };
     expect([...encodeLeaseRecord(record)]).toEqual([0x08, 0x01, 0x10, 0x3c]);
+    const checkpointed = { id: -1n, ttlSeconds: 300, remainingTtlSeconds: 7 };
+    expect(Buffer.from(encodeLeaseRecord(checkpointed)).toString('hex')).toBe(
+      '08ffffffffffffffffff0110ac021807',
+    );
   });
 
-  it('equal the general codec and are read back', () => {
+  it('are read back', () => {
     const id = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).filter((value) => value !== 0n);
     fc.assert(
       fc.property(
@@ -29,7 +31,6 @@ describe('lease records', () => {
         (leaseId, ttl, remainingTtl) => {
           const record = { id: leaseId, ttlSeconds: ttl, remainingTtlSeconds: remainingTtl };
           const bytes = encodeLeaseRecord(record);
-          expect(bytes).toEqual(encodeLease({ id: leaseId, ttl, remainingTtl }));
           expect(decodeLeaseRecord(bytes)).toEqual(record);
         },
       ),
