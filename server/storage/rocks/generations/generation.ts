@@ -245,24 +245,18 @@ export class Generation {
     }
   }
 
-  /** Up to `limit` rows of a column with from <= key < to, as alternating keys and values. */
-  scan(
-    column: ColumnName,
-    from: Uint8Array | undefined,
-    to: Uint8Array | undefined,
-    limit: number,
-  ): Rows {
+  /** Up to `limit` revisions with from <= key < to, as alternating keys and values. */
+  scan(from: Uint8Array, to: Uint8Array | undefined, limit: number): Rows {
     assert(this.#closing === undefined, 'read of a closed store');
     const options = this.#scanOptions;
     options.gte = from;
     options.lt = to;
-    options.column = this.#column(column);
     return this.#readRows(options, limit);
   }
 
   /** The key of the newest revision. */
   lastRevisionKey(): Uint8Array | undefined {
-    const all = { gte: undefined, lt: undefined, column: this.#columns.default };
+    const all = { gte: undefined, lt: undefined };
     return this.#readRows({ ...this.#scanOptions, ...all, reverse: true }, 1).rows[0];
   }
 

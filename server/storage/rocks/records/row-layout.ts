@@ -61,12 +61,7 @@ export class RowLayout implements Layout {
     let from = this.#keyOf(fromMain, fromSub);
     // The binding counts the keys too, and so may end before the values are enough.
     while (!isFullScan(records, limit)) {
-      const { rows, finished } = this.#generation.scan(
-        'revisions',
-        from,
-        to,
-        limit - records.length,
-      );
+      const { rows, finished } = this.#generation.scan(from, to, limit - records.length);
       for (let i = 0; i < rows.length; i += 2)
         records.push(recordOfRow(at(rows, i), at(rows, i + 1)));
       const last = records.at(-1);
