@@ -2,8 +2,7 @@
 // etcd: client/pkg/srv GetClient.
 
 import { messageOf } from '../../lib/base/message-of.ts';
-import type { SrvService } from './srv-records.ts';
-import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';
+import { type Dns, type SrvRecord, type SrvService, SYSTEM_DNS, srvName } from './srv-records.ts';
 
 export interface ClientEndpoint {
   /** https://host:port or http://host:port */

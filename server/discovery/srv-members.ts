@@ -6,8 +6,7 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EndpointUrl } from '../config/config.ts';
 import { DiscoveryError } from './discovery-error.ts';
-import type { SrvService } from './srv-records.ts';
-import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';
+import { type Dns, type SrvRecord, type SrvService, SYSTEM_DNS, srvName } from './srv-records.ts';
 
 export interface OwnMember {
   readonly name: string;
