@@ -1,7 +1,6 @@
 // Renders docs/reference/benchmarks.md: the figures that need no knowledge of the benchmark's
 // source, under plain labels.
 
-import { BULK_TASKS } from './bulk-tasks.ts';
 import { EVERYDAY, UNDER_KUBERNETES } from './headline-rows.ts';
 import { tableLines } from './markdown-table.ts';
 import { detailRows } from './report.ts';
@@ -14,23 +13,6 @@ const LABELS: ReadonlyMap<string, string> = new Map([
   ['p99 ms', 'p99 latency, ms'],
   ['CPU us per operation', 'processor time for each, µs'],
   ['memory MB', 'memory of all members, MB'],
-  ['first write ms', 'time until a write succeeds, ms'],
-  ['ready ms', 'time until it serves, ms'],
-  ['fill seconds', 'time to write the keys, s'],
-  ['put rate, full', 'puts a second afterwards'],
-  ['memory after fill', 'memory after writing them, MB'],
-  ['memory after restart', 'memory after a restart, idle, MB'],
-  ['memory after churn', 'memory after the churn, MB'],
-  ['restart ms', 'start after a stop, ms'],
-  ['restart after a kill ms', 'start after kill -9, ms'],
-  ['stall ms', 'slowest small read, ms'],
-  ['disk', 'disk space, MB'],
-  ['p99 without a task, ms', 'no task: p99 of writers, ms'],
-  ...BULK_TASKS.flatMap(([name]): [string, string][] => [
-    [`${name}, ms`, `${name}: duration, ms`],
-    [`${name}, CPU ms`, `${name}: processor time of the serving member, ms`],
-    [`${name}, p99 ms`, `${name}: p99 of writers, ms`],
-  ]),
   ['ended watches', 'watches that ended while all members ran'],
   ['errors', 'failed requests'],
   ['failed', 'the measurement failed'],
