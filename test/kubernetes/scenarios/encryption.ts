@@ -12,6 +12,7 @@ const CHANGE_MS_MAX = 300_000;
 const turned: Scenario = {
   id: 'S22e',
   title: 'plain text becomes TLS and plain text again, while a program writes and watches',
+  isAlone: true,
   needs: ['operator'],
   play: async (stage) => {
     await stage.settle(3);

@@ -106,6 +106,7 @@ const unlabelled: Scenario = {
 const refusedPod: Scenario = {
   id: 'S21',
   title: 'a specification that the API server refuses is told before any Pod is deleted',
+  isAlone: true,
   needs: ['operator'],
   play: async (stage) => {
     await stage.settle(3);

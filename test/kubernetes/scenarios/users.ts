@@ -106,6 +106,7 @@ async function logsIn(stage: Stage, password: string): Promise<true | undefined>
 const tenants: Scenario = {
   id: 'S23b',
   title: 'users of programs get in by certificate, to their own keys and to no others',
+  isAlone: true,
   needs: ['operator'],
   play: async (stage) => {
     const { kube } = stage.world;
