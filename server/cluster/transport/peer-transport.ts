@@ -95,9 +95,7 @@ export class PeerTransport {
     return this.context.connector;
   }
 
-  /**
-   * Outgoing snapshots. The log must be retained while there are any, and for a while afterwards.
-   */
+  /** The number of snapshots that are being sent. */
   get snapshotsInFlight(): number {
     return this.#sender.inFlightCount;
   }

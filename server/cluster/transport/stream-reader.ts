@@ -190,15 +190,20 @@ export class StreamReader {
       case 404: {
         const { id, identity } = this.#peer;
         const reason = `peer ${formatId(id)} failed to find local node ${formatId(identity.localId)}`;
-        this.#refused(request, reason, url);
+        this.#drain(request, response, reason, url);
         return;
       }
       case 412:
         this.#readPrecondition(request, response, url);
         return;
       default:
-        this.#refused(request, `unhandled http status ${response.statusCode}`, url);
+        this.#drain(request, response, `unhandled http status ${response.statusCode}`, url);
     }
+  }
+
+  /** Reads a refusal to its end, so that the next dial can reuse the connection. */
+  #drain(request: ClientRequest, response: IncomingMessage, reason: string, url: string): void {
+    response.resume().on('end', () => this.#refused(request, reason, url));
   }
 
   /**

@@ -402,3 +402,23 @@ describe('logs and metrics', () => {
     expect(a.metrics.print()).toContain('etcd_network_active_peers{Local="1",Remote="2"} 0\n');
   });
 });
+
+// Under TLS each new connection costs both members a handshake, twenty times a second.
+it.each([
+  ['is suspended', true],
+  ['does not know this member', false],
+])('reuses its connections to a peer that %s', async (_, isSuspended) => {
+  const [a, b] = [await TestMember.start(1n), await TestMember.start(2n)];
+  b.transport.setSuspended(isSuspended);
+  let [connectionCount, dialCount] = [0, 0];
+  b.server.on('connection', () => connectionCount++);
+  b.server.on('request', ({ url }) => {
+    if (url?.startsWith('/raft/stream/')) dialCount++;
+  });
+  a.transport.addPeer(b.id, [b.url]);
+  await until(() => dialCount >= 40);
+  expect(connectionCount).toBeLessThan(10);
+  b.transport.setSuspended(false);
+  b.transport.addPeer(a.id, [a.url]);
+  await streamsStand(a, b);
+});
