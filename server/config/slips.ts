@@ -66,14 +66,14 @@ export function correctSlips(given: GivenSettings, notes: LogNote[]): Map<string
   return corrected;
 }
 
-/** The name counts as a path, because the default data directory is named after it. */
+/** The name counts as a path when the data directory is named after it, as it is by default. */
 function noteShellSyntax(
   { name, kind }: Flag,
   value: string,
   given: GivenSettings,
   notes: LogNote[],
 ): void {
-  if (kind !== 'path' && name !== 'name') return;
+  if (kind !== 'path' && (name !== 'name' || given.values.has('data-dir'))) return;
   const advice = SHELL_SYNTAX.find(([pattern]) => pattern.test(value))?.[1];
   if (advice === undefined) return;
   const setting = given.show(name);

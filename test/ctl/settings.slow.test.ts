@@ -50,6 +50,12 @@ describe('check-config', () => {
     expect([status, stdout]).toEqual([1, expect.stringMatching(finding)]);
   });
 
+  it('takes a name for a path only if the data directory is named after it', async () => {
+    expect((await check(['--name=$(POD_NAME)'])).status).toBe(0);
+    const { status, stdout } = await utl.run(['check-config', '--', '--name=$(POD_NAME)']);
+    expect([status, stdout]).toEqual([1, expect.stringMatching('--name .* includes a variable')]);
+  });
+
   it.each([
     [['--archive-url=file:///a', '--archive-require-encryption'], 'needs --archive-age-recipient'],
     [['--archive-url=file:///a', '--archive-age-recipients-file=lost.txt'], 'lost.txt'],
