@@ -161,6 +161,8 @@ async function measurePodUpdates(round: Round, podCount: number): Promise<void> 
 
 async function measureCompaction({ stores, emit, writeFaultlessly }: Round): Promise<void> {
   await writeFaultlessly(LEASE_WRITES, () => sleep(SETTLE_MS));
+  const control = await writeFaultlessly(LEASE_WRITES, () => sleep(COMPACTION_MS_MIN));
+  emit('with the Pods: p99 ms', control.p99Ms);
   const { p99Ms } = await writeFaultlessly(LEASE_WRITES, () =>
     Promise.all([compact(at(stores, 0), true, KEPT_REVISIONS), sleep(COMPACTION_MS_MIN)]),
   );

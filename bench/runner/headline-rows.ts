@@ -39,7 +39,8 @@ export const UNDER_KUBERNETES: HeadlineTable = {
     kubernetes('200 writes a second, before the Pods: p50', 'p50 ms', 'ms'),
     kubernetes('200 writes a second, before the Pods: p99', 'p99 ms', 'ms'),
     kubernetes('the same, p99 until the watch event', 'events: p99 ms', 'ms'),
-    kubernetes('the same with the Pods, p99 during a compaction', 'compaction: p99 ms', 'ms'),
+    kubernetes('200 writes a second, with the Pods: p99', 'with the Pods: p99 ms', 'ms'),
+    kubernetes('the same, p99 during a compaction', 'compaction: p99 ms', 'ms'),
     kubernetes(
       'processor time of a minute with 50 Pod updates a second',
       'Pod updates: CPU s',
@@ -55,7 +56,7 @@ export const UNDER_KUBERNETES: HeadlineTable = {
     kubernetes('kill -9 of the leader: longest pause of writes', 'leader killed: pause ms', 'ms'),
     failures('kill -9 of the leader: failed writes', 'leader killed: failed writes'),
     failures('kill -9 of the leader: missed events', 'leader killed: missed events'),
-    failures('kill -9 of the leader: ended watches', 'leader killed: ended watches'),
+    failures('kill -9 of the leader: ended API watches', 'leader killed: ended watches'),
   ],
 };
 
