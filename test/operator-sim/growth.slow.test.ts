@@ -61,6 +61,24 @@ describe('a database that fills up', () => {
   });
 });
 
+it.each([1, 2])('the quota grows under NOSPACE although %i nodes are cordoned', (count) => {
+  const storage = { size: '8Gi', autoGrow: { limit: '100Gi' } };
+  const world = new World({ replicas: 3, storage }, new Prng(1));
+  world.hasLocalDisks = false;
+  settle(world, []);
+  for (const { metadata } of [...world.api.pods.values()].slice(0, count)) {
+    world.cordoned.add(world.podNodes.get(metadata.uid));
+  }
+  world.space.fillWithKeys(world.etcd);
+  expect(world.space.alarms.size).toBeGreaterThan(0);
+  for (let round = 0; round < 100; round++) {
+    world.pass(3000);
+    reconcile(world, [], { interference: { failureChance: 0 }, ageRounds: 0 });
+  }
+  expect(world.space.alarms.size).toBe(0);
+  expect(world.etcd.list.map(({ id }) => world.space.quotaOf(id) / GIB)).toEqual([4, 4, 4]);
+});
+
 /** What claims ask for, by name. */
 function sizesOf({ api }: World): ReadonlyMap<string, number> {
   return new Map(

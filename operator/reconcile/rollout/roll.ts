@@ -47,7 +47,9 @@ export function roll(
   if (held !== undefined) {
     return { actions: [], reason: 'WaitingForHealth', message: held, isMoving: false };
   }
-  const free = old.filter((member) => whyKept(view, member) === undefined);
+  const unkept = old.filter((member) => whyKept(view, member) === undefined);
+  // A higher quota takes effect only when all have it, so members on cordoned nodes follow last.
+  const free = unkept.length === 0 && isAtQuota(view) ? old : unkept;
   const victim = free.find((it) => !isReliable(it)) ?? free.find((it) => !it.isLeader) ?? free[0];
   if (victim === undefined) return awaitKept(view, old);
   if (victim?.pod === undefined) return undefined;
@@ -75,17 +77,21 @@ export function roll(
     : { actions, reason: 'UpgradeHalted', message: difference, isMoving: false };
 }
 
+/** True if the database is at its quota. Writes are refused already, and a roll may raise it. */
+function isAtQuota(view: ClusterView): boolean {
+  const { counts, observed } = view;
+  const hasSpace = counts.healthy - weakVoters(view).length >= quorumOf(counts.voters);
+  return hasSpace && observed.alarms?.some(({ type }) => type === 'NOSPACE') === true;
+}
+
 /** Why stopping this member would cost more than a restart; undefined if it would not. */
 function whyKept(view: ClusterView, member: MemberView): string | undefined {
-  const { counts, observed } = view;
-  // The database is at its quota: writes are refused already, and the roll may raise that quota.
-  const hasSpace = counts.healthy - weakVoters(view).length >= quorumOf(counts.voters);
-  const isAtQuota = hasSpace && observed.alarms?.some(({ type }) => type === 'NOSPACE') === true;
+  const { counts } = view;
   if (isOnCordonedNode(view, member)) {
     const node = member.pod?.spec.nodeName;
     return `the volume of ${member.name} may be bound to the cordoned node ${node}: uncordon or drain it, or delete the Pod if its volume can move`;
   }
-  if (isAtQuota || counts.voters < VOTERS_TO_HIDE_A_STOP) return undefined;
+  if (isAtQuota(view) || counts.voters < VOTERS_TO_HIDE_A_STOP) return undefined;
   return whyNeeded(view, member, counts.voters);
 }
 
