@@ -207,7 +207,7 @@ describe('a member whose node', () => {
     edit(world, withMemory('8Gi'));
     world.run(40 * MINUTE_MS);
     expect(world.api.claims.has(`data-${name}`)).toBe(true);
-    expect(says(world, 'Progressing')).toMatch(`has no room, and a new member would not be placed`);
+    expect(says(world, 'Progressing')).toMatch('has no room, and no node is known on which');
     edit(world, withMemory('512Mi'));
     world.run(5 * MINUTE_MS);
     expect(running(world)).toEqual(before);
@@ -245,6 +245,27 @@ describe('beside members that are short of space', () => {
     edit(world, { storage: { size: '16Gi' } });
     world.run(5 * MINUTE_MS);
     expect(world.api.claims.get(`data-${name}`).status.capacity.storage).toBe('16Gi');
+  });
+
+  it('one that was rolled and then steps back is replaced, and the spec is not blamed', () => {
+    const world = settled();
+    const [name] = followers(world);
+    world.short.add(name);
+    restart(world);
+    world.run(5 * MINUTE_MS);
+    expect(deleted(world)).toEqual([name]);
+    // The model has no member that steps back, so its rules would take this one for intact.
+    world.rules.checkAction = () => {};
+    editObserved(world, (seen) => {
+      const answer = seen.statuses.get(name);
+      if (answer?.kind === 'answered') delete answer.leaderId;
+      seen.pods = seen.pods.map((pod) =>
+        pod.metadata.name === name ? { ...pod, status: { ...pod.status, ready: false } } : pod,
+      );
+    });
+    world.run(15 * MINUTE_MS);
+    expect(running(world)).not.toContain(name);
+    expect(says(world, 'Ready')).toMatch(/^True/);
   });
 
   it('a roll to larger EmptyDirs goes on', () => {

@@ -49,7 +49,7 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
   }
   const downMs = Math.max(sinceMs, parseTime(nodeOf(view, member)?.notReadySince) ?? 0);
   return {
-    message: `${absence.text}, and a new member would not be placed as well`,
+    message: `${absence.text}, and no node is known on which a new member would be placed as well`,
     untilMs: downMs + absence.waitFactor * unhealthyAfterMs,
   };
 }

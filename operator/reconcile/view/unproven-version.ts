@@ -1,6 +1,7 @@
 // Tells whether a member is down under a version of the Pod that no other member has proven.
 
 import { podVersion } from './outcomes.ts';
+import { hasFullVolume, hasShortDisk } from './pod-problems.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 /**
@@ -16,6 +17,8 @@ export function failingWith(view: ClusterView, { pod, object }: MemberView): str
 export function isOnUnprovenVersion(view: ClusterView, member: MemberView): boolean {
   const { pod, isVolumeLost, isNodeLost } = member;
   if (pod === undefined || isVolumeLost || isNodeLost) return false;
+  // A roll begins with the members that are short of space, whose failure is not the version's.
+  if (hasShortDisk(member) || hasFullVolume(member)) return false;
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
     other !== member && other.isPodReady && other.pod ? podVersion(other.pod.metadata) : [],
