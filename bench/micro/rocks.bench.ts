@@ -9,6 +9,7 @@ import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshots/snapshot-file.ts';
+import { directoryBytes } from '../runner/large.ts';
 
 const recordCount = Number(process.argv[2] ?? 1_000_000);
 const VALUE = new Uint8Array(340).fill(7);
@@ -88,7 +89,7 @@ for (const batch of [1, 10, 100, 1000]) {
   measure(`put, batches of ${batch}`, count, () => putAll(store, main, count, batch));
   main += count;
 }
-report('files', (await store.physicalSizeBytes()) / 2 ** 20, 'MiB');
+report('files', (await directoryBytes(store.liveGeneration.path)) / 2 ** 20, 'MiB');
 report('resident', process.memoryUsage().rss / 2 ** 20, 'MiB');
 measure('get', 20_000, () => {
   for (let i = 0; i < 20_000; i++) store.getRevision(2 + ((i * 7919) % (main - 2)), 0);

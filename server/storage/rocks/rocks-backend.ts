@@ -296,14 +296,6 @@ export class RocksBackend implements Backend {
     return this.#state.accounting.inUseBytes;
   }
 
-  /**
-   * Bytes of the database files at this moment. RocksDB's garbage and logs are in it: for
-   * operators, not for quotas.
-   */
-  physicalSizeBytes(): Promise<number> {
-    return this.#live.files.sizeBytes();
-  }
-
   /** The memory of the block and table indexes, and of compression beyond its share. */
   memoryBytes(): number {
     const { state, isCompressed } = this.#live;

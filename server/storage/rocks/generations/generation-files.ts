@@ -2,7 +2,6 @@
 // the space of deleted files.
 
 import { readdirSync } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
@@ -65,16 +64,6 @@ export class GenerationFiles {
     } catch (cause) {
       throw new StoreFatalError(`cannot sync ${this.#path}: ${messageOf(cause)}`, { cause });
     }
-  }
-
-  /** Bytes of the files, logs included. */
-  async sizeBytes(): Promise<number> {
-    let sizeBytes = 0;
-    for (const name of await readdir(this.#path)) {
-      const found = await stat(path.join(this.#path, name)).catch(() => undefined);
-      sizeBytes += found?.size ?? 0;
-    }
-    return sizeBytes;
   }
 
   /** Waits for the background work on the files to end. Never rejects. */

@@ -3,7 +3,7 @@
 // means a leaked secret that stays on the disk, or a size that promises space which is not free.
 
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
@@ -73,7 +73,12 @@ describe.runIf(canCompact())('in place', () => {
     remove(store, (main) => main % 3 === 0);
     expect(store.garbage.sizeBytes).toBeGreaterThan(11e6);
     await store.garbage.remove();
-    expect(await store.physicalSizeBytes()).toBeLessThan(1.03 * store.sizeInUseBytes());
+    const { path } = store.liveGeneration;
+    const files = readdirSync(path).map((it) =>
+      statSync(`${path}/${it}`, { throwIfNoEntry: false }),
+    );
+    const fileBytes = files.reduce((sum, file) => sum + (file?.size ?? 0), 0);
+    expect(fileBytes).toBeLessThan(1.03 * store.sizeInUseBytes());
     expect(store.garbage.sizeBytes).toBe(0);
     const options = readdirSync(store.liveGeneration.path).findLast((name) => /^OPT/.test(name));
     const text = readFileSync(`${store.liveGeneration.path}/${options}`, 'utf8');
