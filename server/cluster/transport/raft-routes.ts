@@ -18,12 +18,23 @@ export function isCompatible(
   request: IncomingMessage,
   response: ServerResponse,
 ): boolean {
-  const { identity, logger } = transport.context;
+  return acceptsHeaders(transport, request, response) && takesPart(transport, response);
+}
+
+function acceptsHeaders(
+  { context: { identity, logger } }: PeerTransport,
+  request: IncomingMessage,
+  response: ServerResponse,
+): boolean {
   response.setHeader('X-Etcd-Cluster-ID', formatId(identity.clusterId));
   const problem = headerProblem(identity, request.headers, logger);
   if (problem !== undefined) answerError(response, 412, problem);
-  else if (transport.isSuspended) answerError(response, 503, 'member takes no part in raft');
-  return problem === undefined && !transport.isSuspended;
+  return problem === undefined;
+}
+
+function takesPart({ isSuspended }: PeerTransport, response: ServerResponse): boolean {
+  if (isSuspended) answerError(response, 503, 'member takes no part in raft');
+  return !isSuspended;
 }
 
 /** Records the sender's URLs for responses. */
@@ -45,7 +56,7 @@ export async function serveMessage(
   response: ServerResponse,
 ): Promise<void> {
   if (!allowsMethod(request, response, 'POST')) return;
-  if (!isCompatible(transport, request, response)) return;
+  if (!acceptsHeaders(transport, request, response)) return;
   addSender(transport, request);
   const { logger, timing, inbox, identity } = transport.context;
   const fields = { 'local-member-id': formatId(identity.localId) };
@@ -58,6 +69,8 @@ export async function serveMessage(
     answerError(response, 400, 'error reading raft message');
     return;
   }
+  // A refusal before the body is read would close the connection, for each heartbeat.
+  if (!takesPart(transport, response)) return;
   const message = maybeMessage(body);
   if (message === undefined) {
     logger.warn('failed to unmarshal Raft message', fields);

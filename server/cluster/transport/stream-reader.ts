@@ -201,9 +201,10 @@ export class StreamReader {
     }
   }
 
-  /** Reads a refusal to its end, so that the next dial can reuse the connection. */
+  /** Reads a refusal to its end. The request closes once its connection is free for the next. */
   #drain(request: ClientRequest, response: IncomingMessage, reason: string, url: string): void {
-    response.resume().on('end', () => this.#refused(request, reason, url));
+    request.once('close', () => this.#refused(request, reason, url));
+    response.resume();
   }
 
   /**

@@ -127,3 +127,24 @@ describe('mutual TLS', () => {
     socket.destroy();
   });
 });
+
+it('a suspended member costs no handshake for each dial or message', async () => {
+  const [a] = await startSecure(1n, KNOWN);
+  const [b, url] = await startSecure(2n, KNOWN);
+  b.transport.setSuspended(true);
+  const sockets = new Set();
+  let [dialCount, postCount] = [0, 0];
+  b.server.prependListener('request', (request) => {
+    sockets.add(request.socket);
+    if (request.url?.startsWith('/raft/stream/')) dialCount++;
+    if (request.url === '/raft') postCount++;
+  });
+  a.transport.addPeer(b.id, [url]);
+  for (let sent = 1; sent <= 30; sent++) {
+    a.transport.send([heartbeat(1n, 2n)]);
+    await a.raft.until(() => a.raft.unreachable.length >= sent);
+  }
+  await until(() => dialCount >= 30);
+  expect([postCount, b.raft.messages]).toEqual([30, []]);
+  expect(sockets.size).toBeLessThan(10);
+});
