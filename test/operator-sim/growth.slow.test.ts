@@ -61,22 +61,40 @@ describe('a database that fills up', () => {
   });
 });
 
-it.each([1, 2])('the quota grows under NOSPACE although %i nodes are cordoned', (count) => {
-  const storage = { size: '8Gi', autoGrow: { limit: '100Gi' } };
-  const world = new World({ replicas: 3, storage }, new Prng(1));
-  world.hasLocalDisks = false;
-  settle(world, []);
-  for (const { metadata } of [...world.api.pods.values()].slice(0, count)) {
-    world.cordoned.add(world.podNodes.get(metadata.uid));
+describe('under NOSPACE, members on cordoned nodes', () => {
+  const GROWING = { size: '8Gi', autoGrow: { limit: '100Gi' } };
+
+  function filled(spec, cordonedCount: number, hasLocalDisks: boolean, change = {}) {
+    const world = new World(spec, new Prng(1));
+    world.hasLocalDisks = hasLocalDisks;
+    settle(world, []);
+    for (const { metadata } of [...world.api.pods.values()].slice(0, cordonedCount)) {
+      world.cordoned.add(world.podNodes.get(metadata.uid));
+    }
+    world.api.editSpec((before) => ({ ...before, ...change }));
+    world.space.fillWithKeys(world.etcd);
+    expect(world.space.alarms.size).toBeGreaterThan(0);
+    for (let round = 0; round < 100; round++) {
+      world.pass(3000);
+      reconcile(world, [], { interference: { failureChance: 0 }, ageRounds: 0 });
+    }
+    return world;
   }
-  world.space.fillWithKeys(world.etcd);
-  expect(world.space.alarms.size).toBeGreaterThan(0);
-  for (let round = 0; round < 100; round++) {
-    world.pass(3000);
-    reconcile(world, [], { interference: { failureChance: 0 }, ageRounds: 0 });
-  }
-  expect(world.space.alarms.size).toBe(0);
-  expect(world.etcd.list.map(({ id }) => world.space.quotaOf(id) / GIB)).toEqual([4, 4, 4]);
+
+  it.each([1, 2])('get the higher quota too, if there are %i', (count) => {
+    const { space, etcd } = filled({ replicas: 3, storage: GROWING }, count, false);
+    expect(space.alarms.size).toBe(0);
+    expect(etcd.list.map(({ id }) => space.quotaOf(id) / GIB)).toEqual([4, 4, 4]);
+  });
+
+  it('are not stopped for a roll that keeps the quota', () => {
+    const world = filled({ replicas: 3 }, 1, true, { options: { snapshotCount: 20_000 } });
+    expect(world.etcd.healthyVoters()).toHaveLength(3);
+  });
+
+  it('are not stopped if the quorum needs them', () => {
+    expect(filled({ replicas: 1, storage: GROWING }, 1, true).etcd.hasQuorum()).toBe(true);
+  });
 });
 
 /** What claims ask for, by name. */

@@ -247,7 +247,10 @@ describe('beside members that are short of space', () => {
     expect(world.api.claims.get(`data-${name}`).status.capacity.storage).toBe('16Gi');
   });
 
-  it('one that was rolled and then steps back is replaced, and the spec is not blamed', () => {
+  it.each([
+    ['steps back is replaced', 'unavailable', /^False Converged/],
+    ['fails for another reason halts the roll', 'short', /^False RollHalted/],
+  ])('one that was rolled and then %s', (_, fitness, progress) => {
     const world = settled();
     const [name] = followers(world);
     world.short.add(name);
@@ -257,15 +260,15 @@ describe('beside members that are short of space', () => {
     // The model has no member that steps back, so its rules would take this one for intact.
     world.rules.checkAction = () => {};
     editObserved(world, (seen) => {
-      const answer = seen.statuses.get(name);
-      if (answer?.kind === 'answered') delete answer.leaderId;
+      const disk = { fitness, damage: '' };
+      Object.assign(seen.statuses.get(name) ?? {}, { leaderId: undefined, disk });
       seen.pods = seen.pods.map((pod) =>
         pod.metadata.name === name ? { ...pod, status: { ...pod.status, ready: false } } : pod,
       );
     });
     world.run(15 * MINUTE_MS);
-    expect(running(world)).not.toContain(name);
-    expect(says(world, 'Ready')).toMatch(/^True/);
+    expect(world.api.claims.has(`data-${name}`)).toBe(fitness === 'short');
+    expect(says(world, 'Progressing')).toMatch(progress);
   });
 
   it('a roll to larger EmptyDirs goes on', () => {

@@ -14,7 +14,7 @@ import { isReliable, weakVoters, whyNeeded } from '../view/fitness.ts';
 import { isOnCordonedNode } from '../view/node-wait.ts';
 import { outcomeOf } from '../view/outcomes.ts';
 import { awaitSuccessor } from '../view/pod-dry-run.ts';
-import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
+import { hasOldConfig, hasOldImage, hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
 import { canStopVoter, quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
@@ -47,9 +47,7 @@ export function roll(
   if (held !== undefined) {
     return { actions: [], reason: 'WaitingForHealth', message: held, isMoving: false };
   }
-  const unkept = old.filter((member) => whyKept(view, member) === undefined);
-  // A higher quota takes effect only when all have it, so members on cordoned nodes follow last.
-  const free = unkept.length === 0 && isAtQuota(view) ? old : unkept;
+  const free = stoppable(view, old);
   const victim = free.find((it) => !isReliable(it)) ?? free.find((it) => !it.isLeader) ?? free[0];
   if (victim === undefined) return awaitKept(view, old);
   if (victim?.pod === undefined) return undefined;
@@ -75,6 +73,14 @@ export function roll(
   return difference === undefined
     ? { actions, reason, message }
     : { actions, reason: 'UpgradeHalted', message: difference, isMoving: false };
+}
+
+/** The outdated members that may be stopped now. */
+function stoppable(view: ClusterView, old: readonly MemberView[]): readonly MemberView[] {
+  const free = old.filter((member) => whyKept(view, member) === undefined);
+  if (free.length > 0 || view.counts.voters < VOTERS_TO_HIDE_A_STOP) return free;
+  // NOSPACE lasts until all members have the new quota, so those on cordoned nodes follow last.
+  return isAtQuota(view) ? old.filter((member) => hasOldQuota(view, member)) : [];
 }
 
 /** True if the database is at its quota. Writes are refused already, and a roll may raise it. */

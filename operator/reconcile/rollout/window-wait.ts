@@ -1,13 +1,12 @@
 // Plans for a cluster while a change waits for its maintenance window: everything except restarting
 // or replacing healthy members. Repairs come earlier in the order of work and never get here.
-import { etcdArgs } from '../../specs/etcd-flags.ts';
 import { scale } from '../members/scale.ts';
 import { needsNewMember } from '../members/surge.ts';
 import { defragment } from '../storage/defragment.ts';
 import { completeResize } from '../storage/resize.ts';
 import { hasOldAuthorities } from '../tls/ca-rotation.ts';
 import { awaitAuth } from '../users/auth.ts';
-import { hasOldConfig, hasOldPod, isVolumeGoing } from '../view/pod-problems.ts';
+import { hasOldConfig, hasOldPod, hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { targetVersion } from '../view/target-version.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
@@ -38,12 +37,7 @@ export function awaitWindow(view: ClusterView): Step | undefined {
 function isRemedy(view: ClusterView, member: MemberView): boolean {
   if (!hasOldConfig(view, member)) return false;
   if (hasOldAuthorities(view, member)) return true;
-  if (!isFillingUp(view)) return false;
-  const quotaIn = (args: readonly string[] = []): string | undefined =>
-    args.find((arg) => arg.startsWith('--quota-backend-bytes='));
-  const running = member.pod?.spec.containers.find(({ name }) => name === 'etcd');
-  const args = Array.isArray(running?.args) ? running.args.map(String) : [];
-  return quotaIn(args) !== quotaIn(etcdArgs(view.context, member.place));
+  return isFillingUp(view) && hasOldQuota(view, member);
 }
 
 function isFillingUp({ observed, cluster }: ClusterView): boolean {

@@ -12,6 +12,7 @@ import {
 } from '../../api/labels.ts';
 import { parseTime } from '../../api/time.ts';
 import { isOurRepository } from '../../api/versions.ts';
+import { etcdArgs } from '../../specs/etcd-flags.ts';
 import { hasOldAuthorities } from '../tls/ca-rotation.ts';
 import { CLOCK_SKEW_MS_MAX, RESTART_MS_MAX, START_MS_MAX, STEADY_START_MS } from './limits.ts';
 import { podOutcome } from './outcomes.ts';
@@ -147,6 +148,15 @@ export function hasFullVolume({ pod, isPodReady, answer, object }: MemberView): 
   if (isPodReady || wasDiskFull !== true || answer !== undefined) return false;
   const failingMs = parseTime(object.status?.unhealthySince) ?? 0;
   return waitingReason !== undefined || failingMs - (parseTime(endedAt) ?? 0) < RESTART_MS_MAX;
+}
+
+/** True if the member runs with another quota than its next Pod would have. */
+export function hasOldQuota({ context }: ClusterView, { pod, place }: MemberView): boolean {
+  const quotaIn = (args: readonly string[]): string | undefined =>
+    args.find((arg) => arg.startsWith('--quota-backend-bytes='));
+  const running = pod?.spec.containers.find(({ name }) => name === 'etcd');
+  const args = Array.isArray(running?.args) ? running.args.map(String) : [];
+  return quotaIn(args) !== quotaIn(etcdArgs(context, place));
 }
 
 /** True if the member reports a nearly full disk. It may have raised NOSPACE or stepped back. */

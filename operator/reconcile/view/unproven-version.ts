@@ -17,8 +17,9 @@ export function failingWith(view: ClusterView, { pod, object }: MemberView): str
 export function isOnUnprovenVersion(view: ClusterView, member: MemberView): boolean {
   const { pod, isVolumeLost, isNodeLost } = member;
   if (pod === undefined || isVolumeLost || isNodeLost) return false;
-  // A roll begins with the members that are short of space, whose failure is not the version's.
-  if (hasShortDisk(member) || hasFullVolume(member)) return false;
+  // A roll begins with members that are short of space. If one runs out, the version is innocent.
+  const hasSteppedBack = hasShortDisk(member) && member.answer?.disk?.fitness === 'unavailable';
+  if (hasSteppedBack || hasFullVolume(member)) return false;
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
     other !== member && other.isPodReady && other.pod ? podVersion(other.pod.metadata) : [],
