@@ -93,6 +93,11 @@ export function messageOf(error: unknown): string {
   return thing === '' ? `${act}: ${reason}` : `${act} ${thing}: ${reason}`;
 }
 
+/** Returns any thrown value as an Error. */
+export function asError(error: unknown): Error {
+  return error instanceof Error ? error : new Error(String(error));
+}
+
 /** A message that repeats a huge input keeps its beginning and its end, which has the reason. */
 export function shorten(message: string): string {
   if (message.length <= MESSAGE_LENGTH_MAX) return message;

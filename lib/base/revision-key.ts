@@ -97,3 +97,8 @@ export function uint32At(bytes: Uint8Array, offset: number): number {
   const low = ((bytes[offset + 2] as number) << 8) | (bytes[offset + 3] as number);
   return high * 0x1_0000 + low;
 }
+
+/** The size of a revision's key, which has one more byte for a tombstone. */
+export function keyBytesOf(tombstone: boolean): number {
+  return tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
+}

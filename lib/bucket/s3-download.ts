@@ -3,6 +3,7 @@
 
 import { PassThrough, Readable } from 'node:stream';
 import type { GetObjectCommandOutput, GetObjectRequest } from '@aws-sdk/client-s3';
+import { asError } from '../base/message-of.ts';
 import { ATTEMPTS_MAX } from './limits.ts';
 import { noteOperation } from './s3-error.ts';
 
@@ -34,7 +35,7 @@ export function resumable({ body, etag, get, explain, closed }: Download): Reada
   };
   const fail = (error: unknown): void => {
     const explained = explain(error);
-    whole.destroy(explained instanceof Error ? explained : new Error(String(explained)));
+    whole.destroy(asError(explained));
   };
   const follow = (next: Readable): void => {
     current = next;

@@ -3,7 +3,7 @@
 // program. Any other failure, such as a full disk, prints its reason and exits with code 1.
 import { appendFileSync, fstatSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';
-import { systemReason } from '../base/message-of.ts';
+import { asError, systemReason } from '../base/message-of.ts';
 import { GATHERED_BYTES_MAX } from './limits.ts';
 
 export type Piece = string | Uint8Array;
@@ -110,7 +110,7 @@ function writeWholly(stream: Writable, fd: number): void {
       appendFileSync(fd, chunk);
       done();
     } catch (error) {
-      done(error instanceof Error ? error : new Error(String(error)));
+      done(asError(error));
     }
   };
 }

@@ -1,7 +1,9 @@
 // Runs a member inside another program, from start to stop. Where the etcd command would exit, it
 // releases its ports, timers and storage and reports the reason.
+
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import { asError } from '../../lib/base/message-of.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { ServerConfig } from '../config/config.ts';
 import { type MemberHost, realHost } from '../member/parts/member-host.ts';
@@ -127,10 +129,6 @@ export class EmbeddedMember {
     this.#scheduler.close();
     this.#onClosed(this.#failure);
   }
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
 }
 
 const nothing = (): void => undefined;

@@ -4,6 +4,7 @@
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
+import { asError } from '../../lib/base/message-of.ts';
 import { type Bcrypt, loadBcrypt } from './bcrypt.ts';
 import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
 
@@ -42,10 +43,6 @@ export class Passwords {
   constructor(options: PasswordOptions, load: () => Promise<Bcrypt> = loadBcrypt) {
     this.#options = options;
     this.#load = load;
-  }
-
-  get waitingCount(): number {
-    return this.#waitingCount;
   }
 
   /** etcd: golang.org/x/crypto/bcrypt ErrPasswordTooLong. */
@@ -130,8 +127,4 @@ export class Passwords {
     this.#waitingCount--;
     return job;
   }
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
 }

@@ -5,6 +5,7 @@ import { EtcdError } from '../../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { DISK_NEARLY_FULL } from '../../../lib/base/member-report.ts';
+import { asError } from '../../../lib/base/message-of.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { PROCESS_SCHEDULER, wait } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
@@ -226,8 +227,4 @@ function settle(work: Promise<void>, done: (error?: unknown) => void): void {
     () => done(),
     (error: unknown) => done(error),
   );
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
 }

@@ -10,11 +10,10 @@ import { copyBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   isRevisionKey,
   isTombstoneKey,
+  keyBytesOf,
   mainOf,
-  REVISION_KEY_BYTES,
   RevisionKeyScratch,
   subOf,
-  TOMBSTONE_KEY_BYTES,
 } from '../../../lib/base/revision-key.ts';
 import type { BboltReader, Pair } from '../bbolt/bbolt-reader.ts';
 import { BboltError } from '../bbolt/page.ts';
@@ -38,10 +37,10 @@ export class MemoryStore implements Backend, ViewedStore {
 
   putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void {
     this.#revisions.push({ main, sub, tombstone, value: copyBytes(value) });
-    this.#accounting.addRecord(keyBytes(tombstone), value.length);
+    this.#accounting.addRecord(keyBytesOf(tombstone), value.length);
     this.#undo.push(() => {
       this.#revisions.pop();
-      this.#accounting.removeRecord(keyBytes(tombstone), value.length);
+      this.#accounting.removeRecord(keyBytesOf(tombstone), value.length);
     });
   }
 
@@ -49,10 +48,10 @@ export class MemoryStore implements Backend, ViewedStore {
     const record = this.#revisions.find(main, sub, tombstone);
     if (record === undefined) return;
     this.#revisions.delete(record);
-    this.#accounting.removeRecord(keyBytes(tombstone), record.value.length);
+    this.#accounting.removeRecord(keyBytesOf(tombstone), record.value.length);
     this.#undo.push(() => {
       this.#revisions.undelete(record);
-      this.#accounting.addRecord(keyBytes(tombstone), record.value.length);
+      this.#accounting.addRecord(keyBytesOf(tombstone), record.value.length);
     });
   }
 
@@ -179,8 +178,4 @@ export class MemoryStore implements Backend, ViewedStore {
         value,
       ]);
   }
-}
-
-function keyBytes(tombstone: boolean): number {
-  return tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
 }

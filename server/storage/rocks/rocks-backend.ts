@@ -16,11 +16,7 @@ import type {
   SweepRule,
 } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import {
-  REVISION_KEY_BYTES,
-  type Revision,
-  TOMBSTONE_KEY_BYTES,
-} from '../../../lib/base/revision-key.ts';
+import { keyBytesOf, type Revision } from '../../../lib/base/revision-key.ts';
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BlockDirectory } from '../blocks/block-directory.ts';
 import type { SweepHost } from './bulk/block-sweep.ts';
@@ -442,8 +438,4 @@ export class RocksBackend implements Backend {
       await this.#live.close();
     }
   }
-}
-
-function keyBytesOf(tombstone: boolean): number {
-  return tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
 }
