@@ -36,9 +36,9 @@ export class Garbage {
     return this.#deletedBytes - this.#removedBytes;
   }
 
-  /** The files with records that `remove` has dropped, and that a view or RocksDB still reads. */
-  get staleFiles(): readonly string[] {
-    return this.#stale.filter((file) => existsSync(file));
+  /** True while an open view keeps files with records that `remove` has dropped. */
+  get hasStaleFiles(): boolean {
+    return this.#stale.some((file) => existsSync(file));
   }
 
   /** The free disk space that `remove` needs. */

@@ -43,10 +43,9 @@ export class LinkedFiles {
       logger?.info('removed deleted records from the disk', { took });
     }
     signal?.throwIfAborted();
-    // Replaced tables are left out. An old log may still be needed to open the store.
-    const skipped = garbage.staleFiles;
-    if (skipped.some((file) => file.endsWith('.log')) || (hadGarbage && !garbage.isRemovedInPlace))
+    if (garbage.hasStaleFiles || (hadGarbage && !garbage.isRemovedInPlace)) {
       throw new Error('its files still hold deleted records');
+    }
     const generation = store.liveGeneration;
     const directory = await store.replacer.makeDirectory();
     const whenCommitted = async (): Promise<void> => {
@@ -55,7 +54,7 @@ export class LinkedFiles {
       if (store.liveGeneration !== generation) throw new Error('the store was replaced');
     };
     try {
-      const files = await linkFiles(generation.path, directory, { whenCommitted, onView, skipped });
+      const files = await linkFiles(generation.path, directory, { whenCommitted, onView });
       return new LinkedFiles(directory, files);
     } catch (error) {
       await rm(directory, { recursive: true, force: true });

@@ -16,13 +16,11 @@ export interface Capture {
   whenCommitted(): Promise<void>;
   /** Called in the turn that fixes the content. */
   onView(): void;
-  /** The paths of tables that are no longer part of the database, and must not be captured. */
-  readonly skipped?: readonly string[];
 }
 
 /** Throws on a file system without hard links, and if RocksDB's files do not hold still. */
 export async function linkFiles(from: string, to: string, capture: Capture): Promise<SentFile[]> {
-  const links = new Links(from, to, capture.skipped);
+  const links = new Links(from, to);
   await links.addTables();
   for (let tries = 0; tries < LINK_TRIES; tries++) {
     await nextTurn();
@@ -49,19 +47,17 @@ export async function detachFiles(directory: string, files: readonly SentFile[])
 class Links {
   readonly #from: string;
   readonly #to: string;
-  readonly #skipped: ReadonlySet<string>;
   readonly #linked: Set<string> = new Set();
 
-  constructor(from: string, to: string, skipped: readonly string[] = []) {
+  constructor(from: string, to: string) {
     this.#from = from;
     this.#to = to;
-    this.#skipped = new Set(skipped);
   }
 
   /** There may be thousands, so most are linked ahead of the turn that captures the store. */
   async addTables(): Promise<void> {
     for (const name of await readdir(this.#from)) {
-      if (!name.endsWith('.sst') || this.#skipped.has(path.join(this.#from, name))) continue;
+      if (!name.endsWith('.sst')) continue;
       await link(path.join(this.#from, name), path.join(this.#to, name)).then(
         () => this.#linked.add(name),
         ignoreMissing,
@@ -77,7 +73,6 @@ class Links {
     const before = this.#manifest();
     const files: SentFile[] = [];
     for (const name of readdirSync(this.#from).filter(isSentName)) {
-      if (this.#skipped.has(path.join(this.#from, name))) continue;
       try {
         files.push({ name, sizeBytes: this.#link(name) });
       } catch (error) {

@@ -95,23 +95,17 @@ describe.runIf(canCompact())('in place', () => {
     expect(store.garbage.sizeBytes).toBeGreaterThan(1e6);
   });
 
-  // A backup, a scrub or one of RocksDB's own compactions keeps old tables in the same way.
-  it('sends a peer its files without the old ones that a view keeps', async () => {
+  it('sends a peer no deleted record, and no files while a view keeps old ones', async () => {
     const { store, directory } = await filledStore();
     await store.garbage.remove();
     const view = store.openView();
     remove(store, (main) => main === 300);
-    const linked = await LinkedFiles.open({ store, onView: () => undefined });
-    expect(holders(directory)).not.toEqual([]);
-    const sent = Buffer.alloc(linked.totalBytes);
-    for (let at = 0; at < sent.length; ) {
-      const piece = await linked.read(sent.length);
-      sent.set(piece, at);
-      at += piece.length;
-    }
-    expect([sent.includes(SECRET), sent.includes(noise(301, 40))]).toEqual([false, true]);
+    const link = () => LinkedFiles.open({ store, onView: () => undefined });
+    await expect(link()).rejects.toThrow('still hold deleted records');
     await view.close();
-    await until('RocksDB deletes the old files', () => holders(directory).length === 0);
+    await until('RocksDB deletes the old files', () => !store.garbage.hasStaleFiles);
+    const linked = await link();
+    expect(holders(directory)).toEqual([]);
     await linked.close();
   });
 

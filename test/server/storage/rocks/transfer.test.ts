@@ -24,7 +24,7 @@ function write(store, from, to) {
 }
 
 /** A compressed table, a log, and writes that come after the capture. */
-async function captured(isBesideView = false) {
+async function captured() {
   const directory = await temporaryDirectory();
   const first = await openStore(directory);
   write(first, 2, 100);
@@ -32,13 +32,10 @@ async function captured(isBesideView = false) {
   await first.close();
   const store = await openStore(directory);
   write(store, 100, 120);
-  const view = isBesideView ? store.openView() : undefined;
   store.deleteRevision(5, 0, false);
   store.commit();
   let content = [];
   const files = await LinkedFiles.open({ store, onView: () => (content = contentOf(store)) });
-  expect(store.garbage.staleFiles.length > 0).toBe(isBesideView);
-  await view?.close();
   write(store, 120, 130);
   await store.rewrite();
   const pieces = [];
@@ -75,24 +72,19 @@ async function receiver() {
   return { store, databases, receive, files };
 }
 
-it.each([false, true])(
-  'installs the captured state, compressed; beside a view: %s',
-  async (has) => {
-    const { bytes, content } = await captured(has);
-    const { store, databases, receive } = await receiver();
-    const mains = [];
-    await receive(bytes, 7, { add: ({ main }) => mains.push(main) });
-    expect(contentOf(store)).toEqual([]);
-    await databases.install(7);
-    expect(contentOf(store)).toEqual(content);
-    expect(mains).toEqual(
-      Array.from({ length: 118 }, (_, i) => i + 2).filter((main) => main !== 5),
-    );
-    expect(bytes.length).toBeLessThan(store.sizeInUseBytes() / 2);
-    expect(store.liveGeneration.isCompressed).toBe(true);
-    expect(store.sizeBytes() - store.sizeInUseBytes()).toBeLessThan(4096);
-  },
-);
+it('installs the captured state, compressed as it was', async () => {
+  const { bytes, content } = await captured();
+  const { store, databases, receive } = await receiver();
+  const mains = [];
+  await receive(bytes, 7, { add: ({ main }) => mains.push(main) });
+  expect(contentOf(store)).toEqual([]);
+  await databases.install(7);
+  expect(contentOf(store)).toEqual(content);
+  expect(mains).toEqual(Array.from({ length: 118 }, (_, i) => i + 2).filter((main) => main !== 5));
+  expect(bytes.length).toBeLessThan(store.sizeInUseBytes() / 2);
+  expect(store.liveGeneration.isCompressed).toBe(true);
+  expect(store.sizeBytes() - store.sizeInUseBytes()).toBeLessThan(4096);
+});
 
 /** Where the content of the first file with such a name begins, and its size. */
 function find(bytes, pattern) {
