@@ -73,7 +73,7 @@ NAPI_METHOD(column_compact) {
   static_assert(sizeof(std::atomic<bool>) == 1);
   using Bottommost = rocksdb::BottommostLevelCompaction;
   rocksdb::CompactRangeOptions options;
-  options.bottommost_level_compaction = whole ? Bottommost::kForceOptimized : Bottommost::kSkip;
+  options.bottommost_level_compaction = whole ? Bottommost::kForce : Bottommost::kSkip;
   options.canceled = static_cast<std::atomic<bool>*>(canceled);
   return OnColumn(env, argv, argv[4], [=](auto db, auto column) {
     return db->CompactRange(options, column, nullptr, nullptr);

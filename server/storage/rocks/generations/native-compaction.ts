@@ -55,7 +55,8 @@ export async function compactRange(
   if (RUNNING.size === 0) process.on('exit', cancelAll);
   RUNNING.add(canceled);
   try {
-    // The small buckets are rewritten whole, so that none of their old tables stays.
+    // The small buckets are rewritten whole, because reclaim.ts takes an old table of theirs for
+    // stale. RocksDB's kForceOptimized would stop at the first step that finds only new tables.
     await compact(callsOn(db, columns, 'meta'), true);
     // The last level keeps no deleted value, since the binding takes no RocksDB snapshots.
     await compact(callsOn(db, columns, 'default'), false);

@@ -29,7 +29,7 @@ export const LAYOUT = {
   options: { size: 56, targetLevel: 4, bottommost: 12, canceled: 32, blobPolicy: 40, blobAge: 48 },
   flush: { size: 2, allowsStall: 1 },
   status: { size: 16, state: 8 },
-  enums: { skipBottommost: 0, forceBottommost: 3, defaultBlobPolicy: 2 },
+  enums: { skipBottommost: 0, forceBottommost: 2, defaultBlobPolicy: 2 },
 } as const;
 
 /** Offsets in libstdc++'s std::map and its nodes, and the size of its std::unordered_map. */

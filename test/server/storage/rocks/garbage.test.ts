@@ -109,6 +109,20 @@ describe.runIf(canCompact())('in place', () => {
     await linked.close();
   });
 
+  // The meta column of a large store takes several steps, and old tables follow the new ones.
+  it('rewrites all tables of a large meta column, so that a peer gets the files', async () => {
+    const store = await openStore(await temporaryDirectory());
+    for (const count of [2000, 1000]) {
+      for (let i = 0; i < count; i++) {
+        store.put('authUsers', Buffer.from(`${10_000 + i}`), noise(count + i, 5000));
+        if (i % 100 === 99) store.commit();
+      }
+      await store.garbage.remove();
+    }
+    expect(store.garbage.hasStaleFiles).toBe(false);
+    await (await LinkedFiles.open({ store, onView: () => undefined })).close();
+  });
+
   it('ends when the store is closed, which opens whole afterwards', async () => {
     const { store, directory } = await filledStore();
     remove(store, (main) => main % 3 === 0);

@@ -27,7 +27,7 @@ const PRINTED = {
   status: { size: 'sizeof(Status)', state: 'offsetof(Status, state_)' },
   enums: {
     skipBottommost: 'BottommostLevelCompaction::kSkip',
-    forceBottommost: 'BottommostLevelCompaction::kForceOptimized',
+    forceBottommost: 'BottommostLevelCompaction::kForce',
     defaultBlobPolicy: 'BlobGarbageCollectionPolicy::kUseDefault',
   },
 };
