@@ -8,6 +8,7 @@ import { HEADLINE_TABLES } from '../../bench/runner/headline-rows.ts';
 import { withReadmeTable } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
 import { readSettings } from '../../bench/runner/settings.ts';
+import { figureOf, short } from '../../bench/runner/statistics.ts';
 import { NEWEST_ETCD, OURS } from '../../bench/runner/systems.ts';
 import { ROOT } from '../support/paths.ts';
 
@@ -45,4 +46,29 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
 
 it("the README's table under Kubernetes is the published one", () => {
   expect(readme).toBe(withReadmeTable(readme, results));
+});
+
+function medians(row: string, figure: string) {
+  const { samples } = results.find((result) => result.row === row);
+  return [OURS, NEWEST_ETCD].map((system) => figureOf(samples[system].figures[figure]).median);
+}
+
+function ratio(row: string, figure = 'rate') {
+  const [ours, theirs] = medians(row, figure);
+  return (ours / theirs).toFixed(1);
+}
+
+it("the figures in the READMEs' sentences are the published ones", () => {
+  const chinese = readFileSync(join(ROOT, 'README.zh-CN.md'), 'utf8');
+  for (const row of ['tool-put-split', 'tool-get-split']) {
+    expect(readme).toContain(`${ratio(row)} times the puts and gets`);
+    expect(chinese).toContain(`吞吐量是 etcd 的 ${ratio(row)} 倍`);
+  }
+  expect(readme).toContain(`${ratio('tool-list-scattered')} of etcd's rate`);
+  expect(chinese).toContain(`速度是 etcd 的 ${ratio('tool-list-scattered')} 倍`);
+  expect(chinese).toContain(`时间为 etcd 的 ${ratio('kubernetes', 'Pod updates: CPU s')} 倍`);
+  for (const figure of ['p50 ms', 'leader killed: pause ms', 'with the Pods: anonymous MB']) {
+    const pair = medians('kubernetes', figure).map((it) => `${short(it)} ${figure.slice(-2)}`);
+    expect(chinese).toContain(pair.join(' 对 '));
+  }
 });
