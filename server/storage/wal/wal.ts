@@ -7,6 +7,7 @@
 
 import { assert, broken, must } from '../../../lib/base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { asError } from '../../../lib/base/message-of.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { encodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
@@ -513,7 +514,7 @@ export class Wal {
 
   #fail(cause: unknown): void {
     if (this.#failure !== undefined) return;
-    const error = cause instanceof Error ? cause : new Error(String(cause));
+    const error = asError(cause);
     this.#failure = error;
     this.#queue.stop();
     this.#segments.stop();
