@@ -89,7 +89,7 @@ for (const batch of [1, 10, 100, 1000]) {
   measure(`put, batches of ${batch}`, count, () => putAll(store, main, count, batch));
   main += count;
 }
-report('files', (await directoryBytes(store.liveGeneration.path)) / 2 ** 20, 'MiB');
+report('disk space', (await directoryBytes(store.liveGeneration.path)) / 2 ** 20, 'MiB');
 report('resident', process.memoryUsage().rss / 2 ** 20, 'MiB');
 measure('get', 20_000, () => {
   for (let i = 0; i < 20_000; i++) store.getRevision(2 + ((i * 7919) % (main - 2)), 0);
