@@ -22,7 +22,7 @@ const MEMBERS = {
   saveDamaged: inline(PAGE, 'snapshot save saved.db'),
 };
 const ALARMS = {
-  noSpace: block(PAGE, 'etcdctl compact'),
+  noSpace: block('docs/full-disks.md', 'etcdctl compact'),
   corrupt: block(PAGE, 'member add infra3'),
   list: inline('docs/monitoring.md', 'alarm list'),
   status: inline('docs/monitoring.md', 'endpoint status'),
