@@ -95,7 +95,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
   troubleshooting: [
     ['get etcdcluster main', prints('^main +3 +3 +main-'), 'ready'],
     ['conditions', prints('^Ready=True ')],
-    ['members', lines(3, ' healthy=true *$')],
+    ['members', lines(3, ' healthy=true $')],
     ['get events', prints('Promoted')],
     ['etcdmembers', lines(3, '^main-.*Voter')],
     ['get pods', lines(3, ' voter$')],
