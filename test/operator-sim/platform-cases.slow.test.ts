@@ -249,6 +249,7 @@ describe('beside members that are short of space', () => {
 
   it.each([
     ['steps back is replaced', 'unavailable', /^False Converged/],
+    ['exits on its full volume is replaced', 'exited', /^False Converged/],
     ['fails for another reason halts the roll', 'short', /^False RollHalted/],
   ])('one that was rolled and then %s', (_, fitness, progress) => {
     const world = settled();
@@ -262,8 +263,14 @@ describe('beside members that are short of space', () => {
     editObserved(world, (seen) => {
       const disk = { fitness, damage: '' };
       Object.assign(seen.statuses.get(name) ?? {}, { leaderId: undefined, disk });
+      const status = { ready: false };
+      if (fitness === 'exited') {
+        seen.statuses.delete(name);
+        const end = { waitingReason: 'CrashLoopBackOff', wasDiskFull: true };
+        status.container = { ready: false, restartCount: 1, ...end };
+      }
       seen.pods = seen.pods.map((pod) =>
-        pod.metadata.name === name ? { ...pod, status: { ...pod.status, ready: false } } : pod,
+        pod.metadata.name === name ? { ...pod, status: { ...pod.status, ...status } } : pod,
       );
     });
     world.run(15 * MINUTE_MS);
