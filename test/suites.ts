@@ -71,7 +71,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     about: 'the programs of the container image',
     run: 'image/run.ts',
     needs: 'image',
-    steps: [{ ...ALWAYS, minutes: 8 }],
+    steps: [{ parts: 'always', minutes: 8 }],
   },
   smoke: {
     about: 'the server on another Node.js, given as a path or a version',
