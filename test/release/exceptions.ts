@@ -6,12 +6,19 @@ export interface Exception {
   readonly test: string;
   /** Words of the line in CHANGELOG.md that tells users of the difference. */
   readonly changelog: string;
+  /** The test races with a timer of its own, so it may also pass. */
+  readonly isRace?: true;
 }
 
 export const EXCEPTIONS: Readonly<Record<Release, readonly Exception[]>> = {
   '0.1.0': [
-    { test: 'whenCreated ends at its deadline', changelog: 'delays only a new stream' },
-    { test: 'whenCreated ends at its signal', changelog: 'delays only a new stream' },
+    // These pass when the member takes more than 20 ms to create the watch.
+    {
+      test: 'whenCreated ends at its deadline',
+      changelog: 'delays only a new stream',
+      isRace: true,
+    },
+    { test: 'whenCreated ends at its signal', changelog: 'delays only a new stream', isRace: true },
     {
       test: 'an informer shows transactions whole, drops invalid values, and syncs past writes elsewhere',
       changelog: 'An `Informer` keeps the last valid value',

@@ -98,8 +98,8 @@ function judge(release: Release, { testResults, numPassedTests }: JsonTestResult
   }
   const changes = readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8').replaceAll(/\s+/g, ' ');
   const problems: string[] = [];
-  for (const { test, changelog } of EXCEPTIONS[release]) {
-    if (!failures.delete(test))
+  for (const { test, changelog, isRace } of EXCEPTIONS[release]) {
+    if (!failures.delete(test) && !isRace)
       problems.push(`${test}: is listed as an exception, but did not fail`);
     if (!changes.includes(changelog)) problems.push(`${test}: the changelog lacks "${changelog}"`);
   }
