@@ -12,6 +12,7 @@ import { patience } from '../support/until.ts';
 const PREFIX = 'steady/';
 const WRITE_MS = 250;
 const CALL_TIMEOUT_MS = 5_000;
+const FAILURES_SHOWN = 5;
 
 export interface Access {
   readonly urls: readonly string[];
@@ -62,7 +63,8 @@ export class SteadyProgram {
     this.#stopping.abort();
     await this.#running;
     const [failures, seen, written] = [this.#failures, this.#seen.size, this.#written];
-    if (failures.length > 0) throw new Error(`${failures.length} calls failed: ${failures[0]}`);
+    const first = failures.slice(0, FAILURES_SHOWN).join('; ');
+    if (failures.length > 0) throw new Error(`${failures.length} calls failed: ${first}`);
     if (seen !== written) throw new NotConverged(`${written} were written, ${seen} seen`);
     return `${written} writes and their events without a failed call`;
   }
