@@ -70,6 +70,16 @@ export const TOKEN_REFUSALS: ReadonlySet<EtcdErrorCode> = new Set([
 /** Also returned for a request with an empty user name, where a new token does not help. */
 const USER_EMPTY: string = ERROR_TABLE.userEmpty[1];
 
+/**
+ * Messages of an unavailable member that did not run the call. grpc-js does not pass on the code of
+ * a stream's reset, and has a second text for a refusal while the request is being written.
+ */
+const NOT_RUN: ReadonlySet<string> = new Set([
+  OUT_OF_SERVICE,
+  'Stream refused by server',
+  'Write error: Stream closed with error code NGHTTP2_REFUSED_STREAM',
+]);
+
 export class Caller {
   readonly pool: ConnectionPool;
   readonly tokens: TokenSource | undefined;
@@ -397,6 +407,5 @@ function wasNotSeen(failure: CallFailure): boolean {
   if (isEtcdError(failure) && failure.code === 'deadlineExceeded') return true;
   if (!isUnavailable(failure)) return false;
   const { message } = failure;
-  if (message === OUT_OF_SERVICE) return true;
-  return message.startsWith('No connection established') || message === 'Stream refused by server';
+  return NOT_RUN.has(message) || message.startsWith('No connection established');
 }
