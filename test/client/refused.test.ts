@@ -50,7 +50,7 @@ test('the refusal in the words of Node.js 24 is recognized on every Node.js', as
 async function connect(end: (stream: ServerHttp2Stream) => void) {
   const streams: ServerHttp2Stream[] = [];
   const server = createServer();
-  server.on('session', (session) => onEnd.push(() => session.destroy()));
+  server.on('session', (session) => onTestFinished(() => session.destroy()));
   server.on('stream', (stream) => {
     stream.on('error', () => undefined);
     if (streams.push(stream) === 2) return end(stream);
@@ -64,10 +64,8 @@ async function connect(end: (stream: ServerHttp2Stream) => void) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const client = new EtcdClient({ endpoints: [`http://127.0.0.1:${port}`] });
-  const onEnd: (() => unknown)[] = [() => client.close(), () => server.close()];
-  onTestFinished(() => {
-    for (const close of onEnd) close();
-  });
+  onTestFinished(() => void server.close());
+  onTestFinished(() => client.close());
   await client.kv.put('first', '');
   return { client, streams };
 }
