@@ -248,10 +248,10 @@ describe('beside members that are short of space', () => {
   });
 
   it.each([
-    ['steps back is replaced', 'unavailable', /^False Converged/],
-    ['exits on its full volume is replaced', 'exited', /^False Converged/],
-    ['fails for another reason halts the roll', 'short', /^False RollHalted/],
-  ])('one that was rolled and then %s', (_, fitness, progress) => {
+    ['steps back is replaced', { fitness: 'unavailable' }, /^False Converged/],
+    ['exits on its full volume is replaced', { hasExited: true }, /^False Converged/],
+    ['fails for another reason halts the roll', { fitness: 'short' }, /^False RollHalted/],
+  ])('one that was rolled and then %s', (_, { fitness, hasExited }, progress) => {
     const world = settled();
     const [name] = followers(world);
     world.short.add(name);
@@ -264,7 +264,7 @@ describe('beside members that are short of space', () => {
       const disk = { fitness, damage: '' };
       Object.assign(seen.statuses.get(name) ?? {}, { leaderId: undefined, disk });
       const status = { ready: false };
-      if (fitness === 'exited') {
+      if (hasExited) {
         seen.statuses.delete(name);
         const end = { waitingReason: 'CrashLoopBackOff', wasDiskFull: true };
         status.container = { ready: false, restartCount: 1, ...end };
