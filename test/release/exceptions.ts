@@ -1,4 +1,5 @@
-// Tests of earlier releases that must fail against today's package. One that passes is an error.
+// Tests of earlier releases that must fail against today's package. One that passes is an error,
+// unless it is marked as a race.
 import type { Release } from '../support/releases.ts';
 
 export interface Exception {
