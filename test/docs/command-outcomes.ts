@@ -74,7 +74,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ],
   ],
   kubectl: [
-    ['status', `${lines(3, 'main-[a-z0-9]{5} ')} && ${prints('Ready')}`],
+    ['status', `${lines(3, 'main-[a-z0-9]{5} +(Leader|Voter) ')} && ${prints('Ready')}`],
     ['endpoint status', prints('3\\.7\\.1')],
     ['put greeting', KEPT, 'ctl del greeting'],
     ['move-leader', soon('main .status.leader | grep -vf leader'), 'main .status.leader >leader'],
