@@ -374,10 +374,14 @@ async function deleteCluster({ kube }: Stage, operator: OperatorProcess): Promis
       return true;
     });
   });
-  equal((await kube.list(`${CORE}/persistentvolumeclaims?${OURS}`)).length, 1);
+  const claims = `${CORE}/persistentvolumeclaims?${OURS}`;
+  equal((await kube.list(claims)).length, 1);
   await until('its figures are gone', async () => {
     return (await operator.metrics()).includes('name="main"') ? undefined : true;
   });
+  // Later stories create a cluster of the same name, and count its volumes.
+  await kube.delete(claims);
+  equal(await kube.list(claims), []);
   return note;
 }
 
