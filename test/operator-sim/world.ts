@@ -337,9 +337,10 @@ export class World {
       this.#setStatus(pod, { phase: 'Pending', ready: false, unschedulable: true, problem });
       return;
     }
-    const node = this.podNodes.get(uid) ?? this.#schedule(uid, volume);
+    const node = this.podNodes.get(uid) ?? this.#schedule(pod, volume);
     if (node === undefined || volume === undefined) {
-      const why = this.cordoned.size > 0 && { problem: this.#schedulerMessage() };
+      const problem = this.schedulerMessage(pod);
+      const why = problem !== undefined && { problem };
       this.#setStatus(pod, { phase: 'Pending', ready: false, unschedulable: true, ...why });
       return;
     }
@@ -440,14 +441,22 @@ export class World {
   }
 
   /** For a Pod whose volume is bound to a node that takes none. */
-  #schedulerMessage(): string {
+  schedulerMessage(_pod: Pod): string | undefined {
+    if (this.cordoned.size === 0) return undefined;
     const others = `${this.schedulableNodes().length} node(s) didn't match PersistentVolume's node affinity`;
     return `Unschedulable: 0/${this.nodes.size} nodes are available: ${this.cordoned.size} node(s) were unschedulable, ${others}.`;
   }
 
-  #schedule(uid: string, volume: string | undefined): string | undefined {
-    if (volume === undefined) return undefined;
-    const bound = this.volumeNodes.get(volume);
+  #schedule(pod: Pod, volume: string | undefined): string | undefined {
+    const node = volume && this.chooseNode(pod);
+    if (node === undefined) return undefined;
+    this.podNodes.set(pod.metadata.uid ?? '', node);
+    if (this.hasLocalDisks) this.volumeNodes.set(volume, node);
+    return node;
+  }
+
+  chooseNode(pending: Pod): string | undefined {
+    const bound = this.volumeNodes.get(this.volumeOf(pending));
     const alive = this.schedulableNodes();
     // Members prefer nodes of their own.
     const used = new Set(
@@ -456,10 +465,7 @@ export class World {
     const free = alive.filter((name) => !used.has(name));
     const choice = free.length > 0 ? free : alive;
     const node = bound ?? choice[this.prng.below(choice.length)];
-    if (node === undefined || !alive.includes(node)) return undefined;
-    this.podNodes.set(uid, node);
-    if (this.hasLocalDisks) this.volumeNodes.set(volume, node);
-    return node;
+    return alive.includes(node) ? node : undefined;
   }
 
   #reportReadiness(pod: Pod): void {

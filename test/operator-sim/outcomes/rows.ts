@@ -1,0 +1,68 @@
+// The rows of the table of outcomes. README.md explains their words.
+
+/** Circumstances. Those of one line exclude each other. */
+const CIRCUMSTANCES = [
+  ['1-member', '5-members'],
+  ['zones', 'other-zone'],
+  ['required'],
+  ['small-nodes', 'full-spare'],
+  ['unread', 'many-nodes'],
+  ['down'],
+  ['pod-quota'],
+  ['scale-out', 'scale-in', 'upgrade', 'window'],
+  ['short-peer'],
+];
+const SINGLES = CIRCUMSTANCES.flat();
+const PAIRS = CIRCUMSTANCES.flatMap((words, index) =>
+  product(words, CIRCUMSTANCES.slice(index + 1).flat()),
+);
+
+const VOLUMES = ['local', 'movable'];
+const CLOSURES = ['cordon', 'taint'];
+const SPARES = ['no-spare', 'spare'];
+const EVENTS = ['quiet', 'roll', 'quota', 'short'];
+
+/** Together these have every word of the first section. */
+const SITUATIONS = [
+  'local cordon one-node no-spare drained quiet',
+  'local cordon one-node no-spare drained quota',
+  'local taint one-node spare drained roll',
+  'local cordon all-nodes spare drained quiet',
+  'local cordon one-node spare deleted short',
+  'local taint one-node no-spare closed quiet',
+  'movable taint one-node spare closed quota',
+  'movable cordon all-nodes no-spare drained quiet',
+];
+const UPGRADES = [
+  'in-place',
+  'in-place spare',
+  'new-pool',
+  'new-pool deleted',
+  'surge',
+  'surge deleted',
+];
+
+export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
+  'One maintenance': product(
+    VOLUMES,
+    CLOSURES,
+    ['one-node', 'all-nodes'],
+    SPARES,
+    ['closed', 'drained', 'deleted'],
+    EVENTS,
+  ),
+  'A node without room': product(['local no-room one-node'], SPARES, ['closed', 'drained'], EVENTS),
+  'One circumstance': product(SITUATIONS, SINGLES),
+  'Two circumstances': product(['local cordon one-node spare drained quiet'], PAIRS),
+  'Upgrades of all nodes': [
+    ...product(VOLUMES, CLOSURES, UPGRADES),
+    ...product(
+      ['local cordon in-place', 'local cordon new-pool', 'local taint surge'],
+      [...SINGLES.filter((word) => word !== 'down'), 'quota'],
+    ),
+  ],
+};
+
+function product(...axes: readonly (readonly string[])[]): readonly string[] {
+  return axes.reduce((rows, axis) => rows.flatMap((row) => axis.map((word) => `${row} ${word}`)));
+}

@@ -1,0 +1,14 @@
+// The slow test files that run for every change of certain sources, beside the commit's share.
+
+/** From a folder of slow test files to the folders that they check. */
+const SOURCES: Readonly<Record<string, readonly string[]>> = {
+  'test/operator-sim/outcomes/': ['operator/', 'test/operator-sim/'],
+  'test/operator-sim/': ['operator/reconcile/'],
+  'test/sim/': ['server/raft/', 'server/node/', 'server/member/'],
+};
+
+export function slowFilesFor(changed: readonly string[], files: readonly string[]): string[] {
+  const isChanged = (folder: string): boolean => changed.some((file) => file.startsWith(folder));
+  const due = Object.keys(SOURCES).filter((folder) => SOURCES[folder].some(isChanged));
+  return files.filter((file) => due.some((folder) => file.startsWith(folder)));
+}
