@@ -8,6 +8,8 @@ const OTHER_FILES = '*';
 
 /** The layers of a folder, lowest first. A layer imports only from itself and from earlier ones. */
 const LAYERS: Readonly<Record<string, string>> = {
+  'operator/reconcile/': `view/ checks/ tls/ users/ backups/ objects/ members/ storage/ rollout/
+    lifecycle/ takeover/ status/ *`,
   'server/member/': 'parts/ sockets/ boot/ disk/ peers/ duties/ services/ *',
   'server/storage/': `file-system.ts node-file-system.ts wal/ snap/ limits.ts blocks/ bbolt/ rocks/
     * scrub/ memory/ store-replacement.ts`,

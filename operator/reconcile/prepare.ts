@@ -9,8 +9,9 @@ import { parseQuantity, quantityOf } from '../api/quantity.ts';
 import { formatTime } from '../api/time.ts';
 import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
-import { continuedPods, withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
+import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
 import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
+import { continuedPods } from './view/ownership.ts';
 import { withSourceList } from './view/source.ts';
 
 export function prepare(seen: Observed, nowMs: number): Observed {

@@ -9,12 +9,12 @@ import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseDuration, parseTime } from '../../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../../model/action.ts';
 import type { ArchiveFigures } from '../../model/observed.ts';
-import type { Restoring } from '../lifecycle/restore-state.ts';
 import { ARCHIVE_LAG_MS_MAX, CONDITION_AGE_MS_MAX } from '../view/limits.ts';
 import { hasOldConfig } from '../view/pod-problems.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type Ranges, rangesOf, rangesText } from './archive-ranges.ts';
 import { mergeKeys, type NeededKeys, reportedKeys } from './keys.ts';
+import type { Restoring } from './restore.ts';
 
 const type = 'Archived';
 const STATUSES = {

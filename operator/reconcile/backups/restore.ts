@@ -8,12 +8,9 @@ import { bucketIn } from '../../api/etcd-backup.ts';
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import { LABEL_ROLE } from '../../api/labels.ts';
-import { formatTime, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { type RestoreSource, withRestore } from '../../specs/restoring-pod.ts';
-import { fetchPod, sourceOfRestoring } from '../lifecycle/restore-fetch.ts';
 import { ownLogin } from '../users/auth.ts';
-import { RESTORE_PROGRESS_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -21,6 +18,8 @@ import { whyNoKey } from './keys.ts';
 import { restoredBy, whyUnproven } from './report.ts';
 
 type Restore = NonNullable<NonNullable<EtcdClusterSpec['bootstrap']>['restore']>;
+
+export type Restoring = NonNullable<EtcdClusterStatus['restoring']>;
 
 type Source =
   | { readonly kind: 'found'; readonly source: RestoreSource }
@@ -67,7 +66,7 @@ export function awaitBackup(view: ClusterView): Step | undefined {
  * The only member of a cluster that has no ID and never had clients. A cluster whose status was
  * lost has no ID either, and must not be mistaken for a new one.
  */
-function notBootstrapped({ clusterId, members }: ClusterView): MemberView | undefined {
+export function notBootstrapped({ clusterId, members }: ClusterView): MemberView | undefined {
   const [seed, ...others] = members;
   if (clusterId !== undefined || others.length > 0 || seed?.object.spec.seed !== true)
     return undefined;
@@ -107,23 +106,6 @@ export function awaitRestored(view: ClusterView): Step | undefined {
   return { actions: [], reason: 'RestoreFailed', message, isMoving: false };
 }
 
-/**
- * Reported until the data is restored. Keeps the last report while the container is too busy to
- * respond.
- */
-export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'restoreProgress'> {
-  const { cluster, observed, nowMs } = view;
-  const pod = fetchPod(view) ?? notBootstrapped(view)?.pod;
-  if (pod === undefined || restoredBy(pod) !== undefined) return {};
-  const before = cluster.status?.restoreProgress;
-  const progress = observed.restoring?.progress;
-  const isRecent = nowMs - (parseTime(before?.time) ?? 0) < RESTORE_PROGRESS_MS;
-  if (progress === undefined || (isRecent && progress.phase === before?.phase)) {
-    return before === undefined ? {} : { restoreProgress: before };
-  }
-  return { restoreProgress: { ...progress, time: formatTime(nowMs) } };
-}
-
 /** The event and the status fields that record the restore when the cluster is bootstrapped. */
 export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches'> {
   const { pod } = notBootstrapped(view) ?? {};
@@ -136,4 +118,8 @@ export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches
       ? warning('Restored', `${message}; the member has compacted it, so its hash was not compared`)
       : normal('Restored', message);
   return { actions: [{ kind: 'recordEvent', event }], latches: { restored } };
+}
+
+export function sourceOfRestoring(source: NonNullable<Restoring['source']>): RestoreSource {
+  return { ...source, bucket: bucketIn(source), bumpRevision: DEFAULTS.bumpRevision };
 }

@@ -7,9 +7,9 @@ import { CLUSTER_FINALIZER, MEMBER_FINALIZER, memberOfClaim } from '../../api/na
 import { type Action, normal } from '../../model/action.ts';
 import { deletePod } from '../objects/pods.ts';
 import { isOfCluster } from '../view/identity.ts';
+import { hasOwner } from '../view/ownership.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { hasOwner } from './earlier-cluster.ts';
 import { removeFetchPods } from './restore-fetch.ts';
 import { markForAdoption } from './restore-volumes.ts';
 

@@ -9,13 +9,13 @@
 import type { EtcdMember } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
 import { clusterLabels, LABEL_CLUSTER, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../../api/labels.ts';
-import type { ObjectMeta } from '../../api/meta.ts';
 import { claimName, headlessServiceName, memberOfClaim } from '../../api/names.ts';
 import { sourceRootOf } from '../../api/takeover.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type { Observed } from '../../model/observed.ts';
 import { buildMember } from '../../specs/member.ts';
 import { isOfCluster, isVouched } from '../view/identity.ts';
+import { hasOwner, isStaying } from '../view/ownership.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { keptVolumes } from './kept-volumes.ts';
@@ -51,12 +51,6 @@ export function withoutRestoredMembers(observed: Observed): Observed {
     members: members.filter((member) => !isRestored(member)),
     strayMembers: [...strayMembers, ...members.filter(isRestored)],
   };
-}
-
-/** The Pods whose settings the cluster continues: its own, and those that it is about to adopt. */
-export function continuedPods({ cluster, pods, strayPods = [] }: Observed): readonly Pod[] {
-  if (cluster.status?.clusterID !== undefined) return pods;
-  return [...pods, ...strayPods.filter((pod) => isStaying(pod) && !hasOwner(pod.metadata))];
 }
 
 /** A step that is taken alone, before anything else is written. */
@@ -258,12 +252,4 @@ function tokenOf({ spec }: Pod): string | undefined {
 
 function clusterOf({ metadata }: PersistentVolumeClaim): string | undefined {
   return metadata.labels?.[LABEL_CLUSTER_UID];
-}
-
-function isStaying({ metadata }: { readonly metadata: ObjectMeta }): boolean {
-  return metadata.deletionTimestamp === undefined;
-}
-
-export function hasOwner({ ownerReferences = [] }: ObjectMeta): boolean {
-  return ownerReferences.some(({ controller }) => controller === true);
 }

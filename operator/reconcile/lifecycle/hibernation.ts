@@ -1,10 +1,9 @@
 // Hibernates a cluster (spec.replicas: 0) and resumes it. All Pods stop, while volumes and
 // membership are kept. The cluster therefore resumes without any membership change, and survives
 // the loss of a volume while it hibernates.
-import type { EtcdMemberStatus } from '../../api/etcd-member.ts';
 import { type Action, normal } from '../../model/action.ts';
 import { isVolumeGoing } from '../view/pod-problems.ts';
-import { changePhase, type Step } from '../view/step.ts';
+import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 
 export function hibernate(view: ClusterView): Step | undefined {
@@ -61,17 +60,4 @@ function isVotingStill(member: MemberView): boolean {
 function moveTo(view: ClusterView, member: MemberView, phase: 'Dormant' | 'Voter'): Action {
   const event = normal('PhaseChanged', `${member.name}: ${member.phase} -> ${phase}`);
   return changePhase(view, withoutMarks(member), { phase }, event);
-}
-
-/** Clears the member's unhealthy timer and its reason for leaving. */
-export function withoutMarks(member: MemberView): MemberView {
-  const {
-    leaveReason: _,
-    unhealthySince: __,
-    appliedIndex: ___,
-    timerPausedAt: ____,
-    ...kept
-  } = member.object.status ?? {};
-  const status: EtcdMemberStatus = kept;
-  return { ...member, object: { ...member.object, status } };
 }

@@ -19,14 +19,13 @@ import { forcedPod, isForcedPod } from '../../specs/forced-pod.ts';
 import { sealedCluster } from '../../specs/initial-cluster.ts';
 import { buildPod } from '../../specs/pod.ts';
 import { withRaisedRevision } from '../../specs/restoring-pod.ts';
+import { awaitDryRun } from '../checks/pod-dry-run.ts';
 import { deletePod } from '../objects/pods.ts';
 import { memberOfUrls } from '../view/identity.ts';
 import { ALONE_DEADLINE_MS } from '../view/limits.ts';
-import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { isVolumeGoing, withSymptom } from '../view/pod-problems.ts';
-import { changePhase, type Step } from '../view/step.ts';
+import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { withoutMarks } from './hibernation.ts';
 import { answerTo, keepsRevision } from './survivor.ts';
 
 type Recovery = NonNullable<EtcdClusterStatus['recovery']>;

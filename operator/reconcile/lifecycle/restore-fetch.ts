@@ -2,19 +2,18 @@
 // volume of the future first member and verifies it. A failure in this phase stops no member.
 
 import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
-import { DEFAULTS } from '../../api/defaults.ts';
-import { bucketIn } from '../../api/etcd-backup.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
 import { ANNOTATION_VOLUME_UID } from '../../api/labels.ts';
 import { parseDuration, parseTime } from '../../api/time.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
-import { buildFetchAgent, type RestoreSource } from '../../specs/restoring-pod.ts';
+import { buildFetchAgent } from '../../specs/restoring-pod.ts';
 import { agentEnd, restoredBy, whyUnproven } from '../backups/report.ts';
+import { type Restoring, sourceOfRestoring } from '../backups/restore.ts';
 import { ownLogin } from '../users/auth.ts';
 import { ARCHIVE_WRITE_MS, RESTORE_REFUSALS_MAX, RESTORE_START_MS_MAX } from '../view/limits.ts';
 import { outcomeOf } from '../view/outcomes.ts';
 import type { ClusterView } from '../view/view.ts';
-import { firstPlace, type Restoring } from './restore-state.ts';
+import { firstPlace } from './restore-state.ts';
 import { buildStagedClaim, reconcileStagedClaims, stagedClaim } from './restore-volumes.ts';
 
 export type FetchState = { readonly message: string } & (
@@ -130,8 +129,4 @@ function podAction(view: ClusterView, restoring: Restoring, claim: PersistentVol
     event: normal('PodCreated', `started ${pod.metadata.name} to fetch ${restoring.request}`),
     refusal: warning('PodNotCreated', `${pod.metadata.name} was not started`),
   };
-}
-
-export function sourceOfRestoring(source: NonNullable<Restoring['source']>): RestoreSource {
-  return { ...source, bucket: bucketIn(source), bumpRevision: DEFAULTS.bumpRevision };
 }

@@ -13,22 +13,17 @@ import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { peerUrl } from '../../api/names.ts';
 import { warning } from '../../model/action.ts';
 import { archivedSoFar } from '../backups/archive.ts';
+import type { Restoring } from '../backups/restore.ts';
+import { awaitDryRun } from '../checks/pod-dry-run.ts';
 import { scale } from '../members/scale.ts';
 import { membersOfClaims } from '../objects/adopt.ts';
-import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { hasUsedVolume } from '../view/pod-problems.ts';
-import { changePhase, type Step } from '../view/step.ts';
+import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import { type ClusterView, isJoining } from '../view/view.ts';
-import { hibernate, withoutMarks } from './hibernation.ts';
+import { hibernate } from './hibernation.ts';
 import { fetchState } from './restore-fetch.ts';
 import { newRestore, noteRequest, takeOverRestore } from './restore-request.ts';
-import {
-  endRestore,
-  enterRestore,
-  firstPlace,
-  type Restoring,
-  restoreStep,
-} from './restore-state.ts';
+import { endRestore, enterRestore, firstPlace, restoreStep } from './restore-state.ts';
 import { previousClaims, reclaimPrevious, stagedClaim } from './restore-volumes.ts';
 
 /** Overrides replicas with 0 while the old members are being stopped and removed. */

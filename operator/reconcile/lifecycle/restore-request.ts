@@ -14,8 +14,9 @@ import { isTakingOver } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { whyNoKey } from '../backups/keys.ts';
+import type { Restoring } from '../backups/restore.ts';
+import { evaluateDryRun } from '../checks/pod-dry-run.ts';
 import { RESTORE_AHEAD_MS_MAX } from '../view/limits.ts';
-import { evaluateDryRun } from '../view/pod-dry-run.ts';
 import { quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -25,7 +26,6 @@ import {
   enterRestore,
   firstPlace,
   isCommitted,
-  type Restoring,
   restoreStep,
 } from './restore-state.ts';
 import { previousClaims } from './restore-volumes.ts';

@@ -6,10 +6,10 @@ import { formatTime } from '../../api/time.ts';
 import { wantedEncryption } from '../../api/tls.ts';
 import { normal, warning } from '../../model/action.ts';
 import { placeOf } from '../../specs/context.ts';
+import type { Restoring } from '../backups/restore.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 
-export type Restoring = NonNullable<EtcdClusterStatus['restoring']>;
 type Outcome = NonNullable<EtcdClusterStatus['lastRestore']>;
 
 /** True once the old members are being removed or are gone, so that they cannot simply resume. */

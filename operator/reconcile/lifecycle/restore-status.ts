@@ -2,10 +2,13 @@
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_RESTORE } from '../../api/labels.ts';
 import { EARLIER_CLUSTERS_MAX } from '../../api/limits.ts';
-import { formatTime } from '../../api/time.ts';
+import { formatTime, parseTime } from '../../api/time.ts';
+import { restoredBy } from '../backups/report.ts';
+import { notBootstrapped } from '../backups/restore.ts';
+import { RESTORE_PROGRESS_MS } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { fetchState } from './restore-fetch.ts';
+import { fetchPod, fetchState } from './restore-fetch.ts';
 import { clipped, outcomeOfRestore } from './restore-state.ts';
 
 type Kept = Pick<
@@ -56,4 +59,21 @@ function inProgress(view: ClusterView, { latches, message }: Step): Kept {
     lastRestore,
     earlierClusters: [...earlierClusters, ...ended].slice(-EARLIER_CLUSTERS_MAX),
   };
+}
+
+/**
+ * Reported until the data is restored. Keeps the last report while the container is too busy to
+ * respond.
+ */
+export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'restoreProgress'> {
+  const { cluster, observed, nowMs } = view;
+  const pod = fetchPod(view) ?? notBootstrapped(view)?.pod;
+  if (pod === undefined || restoredBy(pod) !== undefined) return {};
+  const before = cluster.status?.restoreProgress;
+  const progress = observed.restoring?.progress;
+  const isRecent = nowMs - (parseTime(before?.time) ?? 0) < RESTORE_PROGRESS_MS;
+  if (progress === undefined || (isRecent && progress.phase === before?.phase)) {
+    return before === undefined ? {} : { restoreProgress: before };
+  }
+  return { restoreProgress: { ...progress, time: formatTime(nowMs) } };
 }

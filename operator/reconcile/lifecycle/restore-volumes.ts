@@ -6,9 +6,9 @@ import { LABEL_RELEASED, RELEASED_FOR_RESTORE } from '../../api/labels.ts';
 import { claimName, memberOfClaim } from '../../api/names.ts';
 import { type Action, normal } from '../../model/action.ts';
 import { buildClaim } from '../../specs/pvc.ts';
+import type { Restoring } from '../backups/restore.ts';
 import { isOfCluster } from '../view/identity.ts';
 import { type ClusterView, isJoining, isLeaving } from '../view/view.ts';
-import type { Restoring } from './restore-state.ts';
 
 export function buildStagedClaim({ context }: ClusterView, member: string): PersistentVolumeClaim {
   const claim = buildClaim(context, member);

@@ -2,12 +2,11 @@
 // too many members are corrupt, or the alarm names none, nothing is changed: an administrator must
 // determine which data is correct. Alarms of removed members are disarmed, because any CORRUPT
 // alarm blocks all writes.
-import type { Action } from '../../model/action.ts';
-import { normal, warning } from '../../model/action.ts';
+import { type Action, normal, warning } from '../../model/action.ts';
+import { mayReplace } from '../checks/replacement-budget.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving } from '../view/view.ts';
 import { canRemove } from './removal.ts';
-import { mayReplace } from './replacement-budget.ts';
 
 /** The member ID in alarms that name no member. */
 const NOBODY = '0';

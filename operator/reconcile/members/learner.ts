@@ -24,8 +24,8 @@ import {
 } from '../view/pod-problems.ts';
 import { quorumOf } from '../view/quorum.ts';
 import { changePhase, type Step } from '../view/step.ts';
+import { membersWanted } from '../view/surge.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
-import { membersWanted } from './surge.ts';
 
 export function addLearner(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined || view.list === undefined) return undefined;

@@ -14,12 +14,11 @@ import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_RELEASED } from '../../api/labels.ts';
 import { memberOfClaim } from '../../api/names.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
-import { withoutMarks } from '../lifecycle/hibernation.ts';
 import { deletePod } from '../objects/pods.ts';
 import { isOfCluster } from '../view/identity.ts';
 import { zoneRank } from '../view/placement.ts';
 import { canRemoveVoter, quorumOf } from '../view/quorum.ts';
-import { changePhase, type Step } from '../view/step.ts';
+import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import {
   type ClusterView,
   isJoining,

@@ -5,11 +5,10 @@
 import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
-import { withoutMarks } from '../lifecycle/hibernation.ts';
+import { awaitSuccessor } from '../checks/pod-dry-run.ts';
+import { mayReplace } from '../checks/replacement-budget.ts';
 import { deletePod } from '../objects/pods.ts';
-import { haltRoll, hasFailedRoll } from '../rollout/failed-roll.ts';
 import { nodeWaitOf } from '../view/node-wait.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import {
   hasImageProblem,
   hasOldConfig,
@@ -21,11 +20,11 @@ import {
   withSymptom,
 } from '../view/pod-problems.ts';
 import { replacementDueMs } from '../view/replacement-timer.ts';
-import { changePhase, type Step } from '../view/step.ts';
+import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import { isOnUnprovenVersion } from '../view/unproven-version.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
+import { haltRoll, hasFailedRoll } from './failed-roll.ts';
 import { canRemove } from './removal.ts';
-import { mayReplace } from './replacement-budget.ts';
 
 /** Recreates an outdated Pod that is not serving, with or without a quorum. */
 export function recreateBrokenPod(view: ClusterView): Step | undefined {

@@ -2,32 +2,31 @@
 // only when all voters are healthy; earlier concerns handle unhealthy ones.
 
 import { compareFitness } from '../../../lib/base/member-report.ts';
-import type { MemberPlace } from '../../api/names.ts';
-import { memberName } from '../../api/names.ts';
+import { type MemberPlace, memberName } from '../../api/names.ts';
 import { formatDuration, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
 import { placeOf } from '../../specs/context.ts';
 import { buildMember } from '../../specs/member.ts';
 import { buildPod } from '../../specs/pod.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
-import { formerContext } from '../last-valid.ts';
-import { isReliable, whyNeeded } from '../view/fitness.ts';
-import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
-import { podOutcome } from '../view/outcomes.ts';
-import { compareCrowding } from '../view/placement.ts';
+import { formerContext } from '../checks/last-valid.ts';
 import {
   awaitDryRun,
   checkPod,
   isDryRunOutdated,
   isPodInvalid,
   refusedPod,
-} from '../view/pod-dry-run.ts';
+} from '../checks/pod-dry-run.ts';
+import { isReliable, whyNeeded } from '../view/fitness.ts';
+import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
+import { podOutcome } from '../view/outcomes.ts';
+import { compareCrowding } from '../view/placement.ts';
 import { hasOldConfig, hasOldImage } from '../view/pod-problems.ts';
 import { fitsBeside } from '../view/pod-quota.ts';
 import { changePhase, type Step } from '../view/step.ts';
+import { membersWanted, needsNewMember } from '../view/surge.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
 import { canRemove } from './removal.ts';
-import { membersWanted, needsNewMember } from './surge.ts';
 
 export function scale(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined || view.list === undefined) return undefined;

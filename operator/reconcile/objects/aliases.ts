@@ -6,9 +6,9 @@ import { LABEL_CLUSTER, LABEL_MEMBER, LABEL_ROLE } from '../../api/labels.ts';
 import { clientServiceName, headlessServiceName } from '../../api/names.ts';
 import { isTakingOver, takeoverSpecOf } from '../../api/takeover.ts';
 import type { Action } from '../../model/action.ts';
-import { createServices, switchServices } from '../takeover/kept-services.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
+import { createServices, switchServices } from './kept-services.ts';
 
 export function reconcileAliases(view: ClusterView): readonly Action[] {
   const missing = namesOf(view).filter((name) =>

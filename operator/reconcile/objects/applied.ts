@@ -3,8 +3,8 @@
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import type { Action, ActionKind } from '../../model/action.ts';
+import { refusedPod } from '../checks/pod-dry-run.ts';
 import { isContested, outcomeOf } from '../view/outcomes.ts';
-import { refusedPod } from '../view/pod-dry-run.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 

@@ -27,15 +27,15 @@ import { buildClaim } from '../../specs/pvc.ts';
 import { canCheckVolume, withSwapBack, withVolumeCheck } from '../../specs/volume-container.ts';
 import { fromBackup, sourceOf } from '../backups/restore.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
-import { fallbackContext, formerContext } from '../last-valid.ts';
-import { needsNewMember } from '../members/surge.ts';
-import { authoritiesMark } from '../tls/ca-rotation.ts';
+import { fallbackContext, formerContext } from '../checks/last-valid.ts';
+import { checkPod, evaluateDryRun, isDryRunOutdated } from '../checks/pod-dry-run.ts';
+import { authoritiesMark } from '../view/authorities.ts';
 import { isFenced } from '../view/fencing.ts';
 import { REFUSALS_BEFORE_FALLBACK } from '../view/limits.ts';
 import { dueAtMs, fallbackOutcome, podOutcome, podVersion } from '../view/outcomes.ts';
-import { checkPod, evaluateDryRun, isDryRunOutdated } from '../view/pod-dry-run.ts';
 import { exceededQuota } from '../view/pod-quota.ts';
 import { changePhase } from '../view/step.ts';
+import { needsNewMember } from '../view/surge.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 
 /** Reconciles existing Pods. */

@@ -6,17 +6,17 @@
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
+import { awaitSuccessor } from '../checks/pod-dry-run.ts';
 import { canRemove, moveLeader } from '../members/removal.ts';
 import { scale } from '../members/scale.ts';
-import { needsNewMember } from '../members/surge.ts';
 import { deletePod } from '../objects/pods.ts';
 import { isReliable, weakVoters, whyNeeded } from '../view/fitness.ts';
 import { isOnCordonedNode } from '../view/node-wait.ts';
 import { outcomeOf } from '../view/outcomes.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import { hasOldConfig, hasOldImage, hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
 import { canStopVoter, quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
+import { needsNewMember } from '../view/surge.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 
 /** Begins the message of a roll whose members are all healthy, but must not be stopped. */

@@ -1,16 +1,16 @@
 // Plans for a cluster while a change waits for its maintenance window: everything except restarting
 // or replacing healthy members. Repairs come earlier in the order of work and never get here.
 import { scale } from '../members/scale.ts';
-import { needsNewMember } from '../members/surge.ts';
 import { defragment } from '../storage/defragment.ts';
-import { completeResize } from '../storage/resize.ts';
-import { hasOldAuthorities } from '../tls/ca-rotation.ts';
 import { awaitAuth } from '../users/auth.ts';
+import { hasOldAuthorities } from '../view/authorities.ts';
 import { hasOldConfig, hasOldPod, hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
+import { needsNewMember } from '../view/surge.ts';
 import { targetVersion } from '../view/target-version.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 import { whyWindowClosed } from '../view/window.ts';
+import { completeResize } from './resize.ts';
 
 export function awaitWindow(view: ClusterView): Step | undefined {
   const { cluster, observed, spec } = view;

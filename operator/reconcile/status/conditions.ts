@@ -6,8 +6,7 @@ import { isTakingOver } from '../../api/takeover.ts';
 import { evaluateArchive } from '../backups/archive.ts';
 import { keptText } from '../lifecycle/kept-volumes.ts';
 import { isNamelessCorruption } from '../members/corrupt.ts';
-import { isTooFullToShrink } from '../members/surge.ts';
-import { hasFailedRoll } from '../rollout/failed-roll.ts';
+import { hasFailedRoll } from '../members/failed-roll.ts';
 import { atLimit } from '../storage/auto-grow.ts';
 import { notGrown, whyNotGrown } from '../storage/volume-expansion.ts';
 import { interference } from '../takeover/report.ts';
@@ -27,6 +26,7 @@ import {
   withSymptom,
 } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
+import { isTooFullToShrink } from '../view/surge.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 import { evaluateDisks } from './disks.ts';
 

@@ -19,6 +19,7 @@ import type { ObservedLogin } from '../../model/auth.ts';
 import type { ListedMember, MemberAnswer, MemberList, StatusResult } from '../../model/observed.ts';
 import type { ObservedSecret } from '../../model/secrets.ts';
 import { memberNames } from '../../specs/certificates.ts';
+import { serviceProblems } from '../objects/kept-services.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { memberOfUrls } from '../view/identity.ts';
 import { FREE_ENOUGH_FRACTION, JOIN_ROOM_FACTOR } from '../view/limits.ts';
@@ -26,7 +27,6 @@ import { minorOf } from '../view/upgrade-notes.ts';
 import type { ClusterView } from '../view/view.ts';
 import { expectedDifferences } from './access.ts';
 import { checkFromPod, type PodCheck } from './check-pod.ts';
-import { serviceProblems } from './kept-services.ts';
 import { hashCost } from './reference.ts';
 
 export interface Check {

@@ -6,12 +6,12 @@ import { LABEL_ROLE } from '../../api/labels.ts';
 import { type Takeover, takeoverSpecOf } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
+import { isSwitchSpreading, serviceProblems, switchServices } from '../objects/kept-services.ts';
 import { RETURNED_START_MS } from '../view/limits.ts';
 import { canRemoveVoter } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 import { whyUnsafe } from './join.ts';
-import { isSwitchSpreading, serviceProblems, switchServices } from './kept-services.ts';
 import { awaitUser, blocked, namesOfAll, pluginCommand, transfer, working } from './steps.ts';
 
 export function handOver(view: ClusterView, takeover: Takeover): Step {

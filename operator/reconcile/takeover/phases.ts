@@ -18,11 +18,11 @@ import {
 import { formatTime } from '../../api/time.ts';
 import type { ListedMember } from '../../model/observed.ts';
 import { pinnedIn } from '../../specs/takeover.ts';
+import { switchServicesBack } from '../objects/kept-services.ts';
 import { votersOf } from '../view/source.ts';
 import { type ClusterView, isLeaving, stayingVoters } from '../view/view.ts';
 import { compareAccess } from './access.ts';
 import { checkSource, clusterVersionOf, named } from './check.ts';
-import { switchServicesBack } from './kept-services.ts';
 
 export function nextTakeover(view: ClusterView, stored: Takeover): Takeover {
   const { next: _, obstacles: __, checked: ___, ...kept } = stored;

@@ -3,12 +3,12 @@
 import { normal } from '../../model/action.ts';
 import { removeOrphanLearner } from '../members/learner.ts';
 import { continueRemoval } from '../members/removal.ts';
+import { switchServicesBack } from '../objects/kept-services.ts';
 import { hasUsedVolume } from '../view/pod-problems.ts';
 import { votersOf } from '../view/source.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
 import { whyUnsafe } from './join.ts';
-import { switchServicesBack } from './kept-services.ts';
 import { spareVotes } from './phases.ts';
 import { blocked, namesOfAll, transfer, working } from './steps.ts';
 

@@ -22,17 +22,22 @@ import {
 import { isTakingOver } from '../../api/takeover.ts';
 import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import {
-  copiedSecrets,
   ROTATION_ABORTED,
   type RotationPhase,
-  SURFACES,
   type Surface,
   tlsSecretNames,
 } from '../../api/tls.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type { LoadedAs, LoadedCertificates } from '../../model/loaded.ts';
-import type { CertificateFacts, PresentSecret } from '../../model/secrets.ts';
-import { takesTls } from '../../specs/context.ts';
+import type { PresentSecret } from '../../model/secrets.ts';
+import {
+  authoritiesMark,
+  type Leaf,
+  leafOf,
+  memberLeaf,
+  type Side,
+  sidesOf,
+} from '../view/authorities.ts';
 import { FILES_ARRIVE_MS } from '../view/limits.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -46,41 +51,6 @@ export interface Rotation {
 }
 
 const WRITTEN = 'Secrets to be written';
-
-/** A Secret that members, the operator or clients use. */
-type Leaf = PresentSecret & { readonly certificate: CertificateFacts };
-
-/** The certificates of one port. */
-interface Side {
-  readonly surface: Surface;
-  /** Fingerprints of the CAs to trust after the rotation. */
-  readonly wanted: readonly string[];
-  readonly leaves: readonly Leaf[];
-}
-
-/** The CAs to trust on a port after the rotation; undefined while they are unknown. */
-export function wantedAuthorities(
-  { observed, context, nowMs }: ClusterView,
-  surface: Surface,
-): readonly string[] | undefined {
-  const names = tlsSecretNames(context.name);
-  const copies = copiedSecrets(context.name, context.spec);
-  const sources = copies.filter((copy) => copy.surface === surface).map(({ source }) => source);
-  if (sources.length === 0) {
-    const seen = observed.secrets.get(surface === 'client' ? names.clientCa : names.peerCa);
-    const own = seen?.kind === 'present' ? seen.certificate : undefined;
-    return own === undefined ? undefined : [own.fingerprint];
-  }
-  const wanted = new Set<string>();
-  for (const source of sources) {
-    const seen = observed.secrets.get(source);
-    if (seen?.kind !== 'present') return undefined;
-    // An expired certificate cannot be the desired state.
-    if ((seen.certificate?.notAfterMs ?? 0) <= nowMs) return undefined;
-    for (const print of seen.trusted) wanted.add(print);
-  }
-  return [...wanted];
-}
 
 /** True while no member of a takeover uses the certificates, so a wrong CA is simply replaced. */
 export function isBeforeJoin({ cluster, members }: ClusterView): boolean {
@@ -182,44 +152,6 @@ export function noteRotation(view: ClusterView): readonly Action[] {
   if (phase === before) return [];
   const message = phase === undefined ? 'certificate authorities have been replaced' : TOLD[phase];
   return [{ kind: 'recordEvent', event: normal('AuthorityRotation', message) }];
-}
-
-/** A hash of the CAs that a new Pod would load, for images that do not report them. */
-export function authoritiesMark(view: ClusterView): string | undefined {
-  const sides = sidesOf(view);
-  if (sides.length === 0) return undefined;
-  return fingerprint(sides.map((side) => [side.surface, memberLeaf(view, side)?.trusted]));
-}
-
-/** True if the member loads CAs only at startup, and needs a restart to get the current ones. */
-export function hasOldAuthorities(view: ClusterView, { name, pod }: MemberView): boolean {
-  if (view.cluster.status?.caRotation === undefined || pod === undefined) return false;
-  if (view.observed.loaded?.get(name)?.isTold !== false) return false;
-  return pod.metadata.annotations?.[ANNOTATION_AUTHORITIES] !== authoritiesMark(view);
-}
-
-function sidesOf(view: ClusterView): readonly Side[] {
-  const names = tlsSecretNames(view.context.name);
-  return SURFACES.flatMap((surface) => {
-    const wanted = wantedAuthorities(view, surface);
-    if (!takesTls(view.context, surface) || wanted === undefined) return [];
-    const used =
-      surface === 'client' ? [names.server, names.client] : [names.peer, names.peerClient];
-    const leaves = used.flatMap((name) => leafOf(view, name) ?? []);
-    return [{ surface, wanted, leaves }];
-  });
-}
-
-function leafOf({ observed }: ClusterView, name: string): Leaf | undefined {
-  const seen = observed.secrets.get(name);
-  if (seen?.kind !== 'present' || !seen.isOwn || seen.certificate === undefined) return undefined;
-  return { ...seen, certificate: seen.certificate };
-}
-
-/** The Secret that members mount for this port. */
-function memberLeaf(view: ClusterView, { surface }: Side): Leaf | undefined {
-  const { server, peer } = tlsSecretNames(view.context.name);
-  return leafOf(view, surface === 'client' ? server : peer);
 }
 
 function some(sides: readonly Side[], holds: (side: Side, leaf: Leaf) => boolean): boolean {

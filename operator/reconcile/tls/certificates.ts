@@ -26,16 +26,11 @@ import type {
   PresentSecret,
 } from '../../model/secrets.ts';
 import { buildCertificates, buildCopies, memberWildcard } from '../../specs/certificates.ts';
+import { wantedAuthorities } from '../view/authorities.ts';
 import { RENEWED_AT_FRACTION } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import {
-  hasLost,
-  isBeforeJoin,
-  type Rotation,
-  rotationOf,
-  wantedAuthorities,
-} from './ca-rotation.ts';
+import { hasLost, isBeforeJoin, type Rotation, rotationOf } from './ca-rotation.ts';
 import { isForeignRequest, problemWithRequest } from './cert-manager.ts';
 import { whyStillOpen } from './encryption.ts';
 

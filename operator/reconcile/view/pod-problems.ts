@@ -13,7 +13,7 @@ import {
 import { parseTime } from '../../api/time.ts';
 import { isOurRepository } from '../../api/versions.ts';
 import { etcdArgs } from '../../specs/etcd-flags.ts';
-import { hasOldAuthorities } from '../tls/ca-rotation.ts';
+import { hasOldAuthorities } from './authorities.ts';
 import { CLOCK_SKEW_MS_MAX, RESTART_MS_MAX, START_MS_MAX, STEADY_START_MS } from './limits.ts';
 import { podOutcome } from './outcomes.ts';
 import type { ClusterView, MemberView } from './view.ts';

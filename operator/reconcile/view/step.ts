@@ -67,3 +67,16 @@ export function changePhase(
     event: event ?? normal('PhaseChanged', `${name}: ${member.phase} -> ${change.phase}`),
   };
 }
+
+/** Clears the member's unhealthy timer and its reason for leaving. */
+export function withoutMarks(member: MemberView): MemberView {
+  const {
+    leaveReason: _,
+    unhealthySince: __,
+    appliedIndex: ___,
+    timerPausedAt: ____,
+    ...kept
+  } = member.object.status ?? {};
+  const status: EtcdMemberStatus = kept;
+  return { ...member, object: { ...member.object, status } };
+}

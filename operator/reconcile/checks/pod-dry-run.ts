@@ -8,12 +8,12 @@ import { type Action, normal, warning } from '../../model/action.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import { sealedCluster } from '../../specs/initial-cluster.ts';
 import { buildPod } from '../../specs/pod.ts';
-import { CHECK_VALID_MS } from './limits.ts';
-import { dueAtMs, podOutcome } from './outcomes.ts';
-import { hasOldPod } from './pod-problems.ts';
-import { exceededQuota, fitsInstead, quotaCounts } from './pod-quota.ts';
-import type { Step } from './step.ts';
-import type { ClusterView, MemberView } from './view.ts';
+import { CHECK_VALID_MS } from '../view/limits.ts';
+import { dueAtMs, podOutcome } from '../view/outcomes.ts';
+import { hasOldPod } from '../view/pod-problems.ts';
+import { exceededQuota, fitsInstead, quotaCounts } from '../view/pod-quota.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** With such a webhook, the result is known only when the Pod is really created. */
 const UNSUPPORTED = /does not support dry run/;

@@ -1,15 +1,15 @@
 // Maintains status.lastValidSpec. Repairs use it while spec is invalid (api/valid-spec.ts), and
 // while the API server refuses the Pod that spec describes.
 
-import type { EtcdClusterSpec, EtcdClusterStatus } from '../api/etcd-cluster.ts';
-import { ANNOTATION_CONFIG_HASH } from '../api/labels.ts';
-import { lastValidSpec } from '../api/valid-spec.ts';
-import { validateCluster } from '../api/validation.ts';
-import type { ClusterContext } from '../specs/context.ts';
-import { configHash } from '../specs/pod.ts';
-import { isPodInvalid } from './view/pod-dry-run.ts';
-import type { Step } from './view/step.ts';
-import { type ClusterView, isLeaving } from './view/view.ts';
+import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { ANNOTATION_CONFIG_HASH } from '../../api/labels.ts';
+import { lastValidSpec } from '../../api/valid-spec.ts';
+import { validateCluster } from '../../api/validation.ts';
+import type { ClusterContext } from '../../specs/context.ts';
+import { configHash } from '../../specs/pod.ts';
+import type { Step } from '../view/step.ts';
+import { type ClusterView, isLeaving } from '../view/view.ts';
+import { isPodInvalid } from './pod-dry-run.ts';
 
 /** Separates the problems from the current activity in the Progressing message. */
 export const MEANWHILE = '; until it is corrected';

@@ -3,13 +3,13 @@
 // Pods are rolled like any others, once each.
 
 import { parseTime } from '../../api/time.ts';
+import { awaitSuccessor } from '../checks/pod-dry-run.ts';
 import { deletePod } from '../objects/pods.ts';
-import { roll } from '../rollout/roll.ts';
 import { ONLINE_RESIZE_MS } from '../view/limits.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
 import { hasFullVolume, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
+import { roll } from './roll.ts';
 
 export function completeResize(view: ClusterView): Step | undefined {
   const pending = stayingVoters(view).filter((member) => pendingSinceMs(member) !== undefined);

@@ -8,10 +8,10 @@
 //    data in memory, Pod built otherwise          such a Pod cannot be recreated in place
 import { parseQuantity } from '../../api/quantity.ts';
 import { parseTime } from '../../api/time.ts';
-import { SHRINK_ROOM_FRACTION } from '../view/limits.ts';
-import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
-import type { Latches } from '../view/step.ts';
-import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
+import { SHRINK_ROOM_FRACTION } from './limits.ts';
+import { hasOldConfig, hasOldImage, isVolumeGoing } from './pod-problems.ts';
+import type { Latches } from './step.ts';
+import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
 
 /** The current target size: one more than spec.replicas while old members are being replaced. */
 export function membersWanted(view: ClusterView): number {
