@@ -1,12 +1,13 @@
 // The commands for single members: move the leader, promote, replace and remove. The operator and
 // etcd do the work, and refuse unsafe changes.
-import { compareFitness, fitnessOf } from '../../lib/base/member-report.ts';
+import { fitnessOf } from '../../lib/base/member-report.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { EtcdCluster, MemberStatusEntry } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
+import { compareSuccessors, type Successor } from '../api/successor.ts';
 import { KubeError } from '../kube/kube-error.ts';
 import { findCluster, findMember } from './clusters.ts';
 import { command } from './command.ts';
@@ -107,10 +108,11 @@ async function deleteMember(workplace: Workplace, { metadata }: EtcdMember): Pro
 function successorIn({ status = {} }: EtcdCluster, name: string | undefined): MemberStatusEntry {
   const { members = [] } = status;
   const followers = members.filter(({ role, healthy }) => role === 'Voter' && healthy);
-  const [best] = [...followers].sort(
-    (a, b) =>
-      compareFitness(fitnessOf(a), fitnessOf(b)) || (a.raftIndexLag ?? 0) - (b.raftIndexLag ?? 0),
-  );
+  const ranked = (member: MemberStatusEntry): Successor => ({
+    ...member,
+    fitness: fitnessOf(member),
+  });
+  const [best] = followers.toSorted((a, b) => compareSuccessors(ranked(a), ranked(b)));
   const found = name === undefined ? best : followers.find((member) => member.name === name);
   if (found !== undefined) return found;
   throw badArgs(

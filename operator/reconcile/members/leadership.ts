@@ -8,7 +8,7 @@ import { LEADER_BACKOFF_MS_MAX, LEADER_BACKOFF_MS_MIN } from '../view/limits.ts'
 import { zoneOf, zoneRank } from '../view/placement.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { lastingSuccessorsOf, moveLeader } from './removal.ts';
+import { lastingSuccessorsOf, moveLeader } from './successors.ts';
 
 type Leadership = NonNullable<Latches['leadership']>;
 

@@ -8,7 +8,6 @@
 //    nothing left            -> release the EtcdMember
 //
 // Cleanup after the removal blocks no other work: a Pod on a dead node may take hours to terminate.
-import { compareFitness } from '../../../lib/base/member-report.ts';
 import type { LeaveReason } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_RELEASED } from '../../api/labels.ts';
@@ -16,7 +15,6 @@ import { memberOfClaim } from '../../api/names.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
 import { deletePod } from '../objects/pods.ts';
 import { isOfCluster } from '../view/identity.ts';
-import { zoneRank } from '../view/placement.ts';
 import { canRemoveVoter, quorumOf } from '../view/quorum.ts';
 import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import {
@@ -26,6 +24,7 @@ import {
   type MemberView,
   stayingVoters,
 } from '../view/view.ts';
+import { moveLeader, successorsOf } from './successors.ts';
 
 /** Cleans up after all removed members at once. */
 export function cleanUpRemoved(view: ClusterView): readonly Action[] {
@@ -136,7 +135,7 @@ function removeMember(view: ClusterView, member: MemberView): Step | undefined {
   if (listed === undefined || view.clusterId === undefined) return undefined;
   const reason = member.phase === 'Replacing' ? 'Replacing' : 'ScalingIn';
   if (!canRemove(view, member)) return undefined;
-  if (member.isLeader) return moveLeader(view, member, reason, successorsOf(view, member)[0]);
+  if (member.isLeader) return moveLeader(view, member, reason, successorsOf(view)[0]);
   const why = member.object.status?.leaveReason ?? 'Removed';
   const event = normal('MemberRemoved', `removed ${name} (${listed.id}): ${why}`);
   const remove: Action = { kind: 'memberRemove', memberId: listed.id, event };
@@ -153,53 +152,6 @@ export function canRemove(view: ClusterView, member: MemberView): boolean {
   const { counts } = view;
   if (member.listed?.isLearner === true) return counts.healthy >= quorumOf(counts.voters);
   return canRemoveVoter(counts, member.isHealthy);
-}
-
-/**
- * Transfers leadership, by default to the best lasting successor. Returns undefined if there is
- * none or the leader is unreachable.
- */
-export function moveLeader(
-  view: ClusterView,
-  leader: MemberView,
-  reason: Step['reason'],
-  transferee: MemberView | undefined = lastingSuccessorsOf(view, leader)[0],
-): Step | undefined {
-  if (transferee?.listed === undefined || leader.listed === undefined) return undefined;
-  // Only the leader can serve this request.
-  if (leader.answer === undefined) return undefined;
-  const event = normal(
-    'LeaderMoved',
-    `transferring leadership from ${leader.name} to ${transferee.name}`,
-  );
-  const ids = { leaderId: leader.listed.id, targetId: transferee.listed.id };
-  return {
-    actions: [{ kind: 'moveLeader', ...ids, event }],
-    reason,
-    message: `transferring leadership to ${transferee.name}`,
-  };
-}
-
-/** Excludes voters that are less fit than the leader, since they would hand leadership back. */
-export function lastingSuccessorsOf(view: ClusterView, leader: MemberView): readonly MemberView[] {
-  return successorsOf(view, leader).filter(
-    ({ fitness }) => compareFitness(fitness, leader.fitness) <= 0,
-  );
-}
-
-/** The voters that could lead now: the fittest first, then by preferred zone, then by lag. */
-function successorsOf(view: ClusterView, leader: MemberView): readonly MemberView[] {
-  return stayingVoters(view)
-    .filter(
-      (transferee) =>
-        transferee.name !== leader.name && transferee.isHealthy && transferee.isCaughtUp,
-    )
-    .sort(
-      (a, b) =>
-        compareFitness(a.fitness, b.fitness) ||
-        zoneRank(view, a) - zoneRank(view, b) ||
-        a.raftIndexLag - b.raftIndexLag,
-    );
 }
 
 function cleanUp(view: ClusterView, member: MemberView): readonly Action[] {

@@ -8,7 +8,7 @@ import { formatBytes, parseQuantity } from '../../api/quantity.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
-import { moveLeader } from '../members/removal.ts';
+import { moveLeader } from '../members/successors.ts';
 import { DEFRAGMENT_MS_MAX, DEFRAGMENT_RETRY_MS } from '../view/limits.ts';
 import { hasOldConfig, isWaiting } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';

@@ -1,11 +1,11 @@
 // The handover, once all our members vote: switches the Services, moves the leader, and removes the
 // source's members one at a time.
 
-import { compareFitness } from '../../../lib/base/member-report.ts';
 import { LABEL_ROLE } from '../../api/labels.ts';
 import { type Takeover, takeoverSpecOf } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
+import { successorsOf } from '../members/successors.ts';
 import { isSwitchSpreading, serviceProblems, switchServices } from '../objects/kept-services.ts';
 import { RETURNED_START_MS } from '../view/limits.ts';
 import { canRemoveVoter } from '../view/quorum.ts';
@@ -17,10 +17,7 @@ import { awaitUser, blocked, namesOfAll, pluginCommand, transfer, working } from
 export function handOver(view: ClusterView, takeover: Takeover): Step {
   const ours = stayingVoters(view);
   const away = ours.filter((member) => !isServing(member));
-  const [transferee] = [...ours].sort(
-    (a, b) => compareFitness(a.fitness, b.fitness) || a.raftIndexLag - b.raftIndexLag,
-  );
-  if (away.length > 0 || transferee === undefined || ours.length < view.spec.replicas) {
+  if (away.length > 0 || ours.length < Math.max(view.spec.replicas, 1)) {
     return working(`waiting for ${namesOfAll(away) || 'the new members'} to serve`);
   }
   const unsafe = whyUnsafe(view);
@@ -36,7 +33,8 @@ export function handOver(view: ClusterView, takeover: Takeover): Step {
     return working('switching the Services', ...switches);
   if (view.leader !== undefined) return removeNext(view, takeover);
   const leader = view.source.find(({ isLeader, isHealthy }) => isLeader && isHealthy);
-  return leader === undefined
+  const [transferee] = successorsOf(view);
+  return leader === undefined || transferee === undefined
     ? working('waiting for a leader that answers')
     : transfer(leader, transferee);
 }
