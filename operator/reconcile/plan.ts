@@ -10,13 +10,15 @@ import { findCondition } from '../api/conditions.ts';
 import type { EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { grownSpec } from '../api/grown.ts';
 import { canonicalJson } from '../api/hash.ts';
+import { MESSAGE_LENGTH_MAX } from '../api/limits.ts';
 import { CLUSTER_FINALIZER } from '../api/names.ts';
 import { type Action, inChain, normal, warning } from '../model/action.ts';
 import type { Observed } from '../model/observed.ts';
 import { clusterContext } from '../specs/context.ts';
 import { defaultQuotaModeOf } from '../specs/quota-mode.ts';
 import { noteArchive } from './backups/archive.ts';
-import { MEANWHILE, underInvalidSpec } from './checks/last-valid.ts';
+import { assertInvariants } from './checks/invariants.ts';
+import { underInvalidSpec } from './checks/last-valid.ts';
 import { CONCERNS } from './concerns.ts';
 import { deleteCluster, isOrphaning } from './lifecycle/deletion.ts';
 import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
@@ -47,6 +49,7 @@ import { noteRotation, refreshSecrets, rotationOf } from './tls/ca-rotation.ts';
 import { reconcileRequests } from './tls/cert-manager.ts';
 import { reconcileCertificates } from './tls/certificates.ts';
 import { endsStreamsByDefault, reconcileAuth } from './users/auth.ts';
+import type { Blocker } from './view/blocker.ts';
 import { REQUEUE_AFTER_ACT_MS, REQUEUE_STEADY_MS, REQUEUE_WAITING_MS } from './view/limits.ts';
 import { dueAtMs, outcomeOf, pace } from './view/outcomes.ts';
 import { continuedPods } from './view/ownership.ts';
@@ -63,6 +66,8 @@ export interface Plan {
   readonly isStatusChanged: boolean;
   readonly requeueAfterMs: number;
   readonly rollState: RollState;
+  /** Set if the plan waits because a member must not be stopped. */
+  readonly blocker: Blocker | undefined;
 }
 
 export function plan(seen: Observed, nowMs: number): Plan {
@@ -83,6 +88,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
   const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);
   const wanted = withoutDuplicates([...upkeep, ...inChain('step', decided.actions), ...last]);
+  assertInvariants(view, decided, wanted);
   const { due, held } = pace(wanted, observed.outcomes, nowMs);
   const applied = evaluateApplied(view, wanted);
   const step = untilApplied(decided, wanted, applied);
@@ -105,6 +111,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
     isStatusChanged: canonicalJson(status) !== canonicalJson(seen.cluster.status ?? {}),
     requeueAfterMs: Math.min(requeueAfterMs(view, actions, step), untilDueMs(view, held)),
     rollState: rollStateOf(view),
+    blocker: step.blocker,
   };
 }
 
@@ -227,7 +234,10 @@ function idle(reason: Step['reason'], message: string): Step {
 }
 
 /** Events for state changes that the operator did not cause. */
-function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): readonly Action[] {
+function noteTransitions(
+  { cluster, observed }: ClusterView,
+  status: EtcdClusterStatus,
+): readonly Action[] {
   const [was, is] = [cluster.status?.conditions, status.conditions];
   const before = findCondition(was, 'Available');
   const after = findCondition(is, 'Available');
@@ -251,7 +261,10 @@ function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): r
     notes.push({ kind: 'recordEvent', event: warning('RollHalted', progress.message) });
   }
   const refused = progress?.reason === 'InvalidSpec' || progress?.reason === 'VersionSkew';
-  const [problems = ''] = progress?.message.split(MEANWHILE) ?? [];
+  const problems = (observed.invalidSpec?.problems ?? progress?.message ?? '').slice(
+    0,
+    MESSAGE_LENGTH_MAX,
+  );
   if (refused && findCondition(was, 'Progressing')?.message.startsWith(problems) !== true) {
     notes.push({ kind: 'recordEvent', event: warning('InvalidSpec', problems) });
   }

@@ -4,7 +4,7 @@
 import { findCondition } from '../api/conditions.ts';
 import type { Observed } from '../model/observed.ts';
 import { type Plan, plan } from './plan.ts';
-import { ROLL_WAITS } from './rollout/roll.ts';
+import { holdsHealthyRoll } from './view/blocker.ts';
 
 type SlotState = 'unseen' | 'queued' | 'rolling' | 'exempt';
 
@@ -43,7 +43,11 @@ export function planWithinLimit(
   return { plan: isAdmitted ? plan(observed, nowMs) : result, record: { version, state } };
 }
 
-function nextState(before: SlotState, { rollState, status }: Plan, slots: Slots): SlotState {
+function nextState(
+  before: SlotState,
+  { rollState, status, blocker }: Plan,
+  slots: Slots,
+): SlotState {
   if (before === 'exempt') return before;
   if (rollState === 'current') {
     // Hold the slot until the last Pod is back, so that a failure stops the rollout at this
@@ -51,9 +55,9 @@ function nextState(before: SlotState, { rollState, status }: Plan, slots: Slots)
     const isHealthy = (status.readyReplicas ?? 0) >= Math.max(status.replicas ?? 0, 1);
     return before === 'rolling' && !isHealthy ? before : 'exempt';
   }
-  const { reason, message = '' } = findCondition(status.conditions, 'Progressing') ?? {};
+  const { reason } = findCondition(status.conditions, 'Progressing') ?? {};
   if (reason === 'PodRefused' || reason === 'Paused' || reason === 'InvalidSpec') return 'queued';
-  if (reason === 'OutsideWindow' || message.startsWith(ROLL_WAITS)) return 'queued';
+  if (reason === 'OutsideWindow' || (blocker && holdsHealthyRoll(blocker))) return 'queued';
   if (before === 'rolling') return before;
   // The previous operator process had started this roll.
   if (before === 'unseen' && rollState === 'mixed' && slots.limit > 0) return 'rolling';

@@ -11,9 +11,6 @@ import type { Step } from '../view/step.ts';
 import { type ClusterView, isLeaving } from '../view/view.ts';
 import { isPodInvalid } from './pod-dry-run.ts';
 
-/** Separates the problems from the current activity in the Progressing message. */
-export const MEANWHILE = '; until it is corrected';
-
 /** `pod` and `resources` count as valid once every member has them: a quota may admit only some. */
 export function lastValidIn(view: ClusterView): Pick<EtcdClusterStatus, 'lastValidSpec'> {
   const { cluster, observed, wantedConfig } = view;
@@ -66,6 +63,6 @@ export function underInvalidSpec({ observed }: ClusterView, step: Step): Step {
   if (fallback === 'none' || step.reason === 'Paused') return step;
   const basis = fallback === 'lastValid' ? 'the last valid spec' : 'spec without these keys';
   const doing = step.reason === 'Converged' ? '' : ` (${step.reason}: ${step.message})`;
-  const message = `${problems}${MEANWHILE}, the operator heals from ${basis}${doing}`;
+  const message = `${problems}; until it is corrected, the operator heals from ${basis}${doing}`;
   return { ...step, reason: 'InvalidSpec', message, isMoving: false };
 }

@@ -3,10 +3,11 @@
 // determine which data is correct. Alarms of removed members are disarmed, because any CORRUPT
 // alarm blocks all writes.
 import { type Action, normal, warning } from '../../model/action.ts';
-import { mayReplace } from '../checks/replacement-budget.ts';
+import { blockedStep } from '../checks/blocked-step.ts';
+import { preflight } from '../checks/preflight.ts';
+import { corruptMembers } from '../view/fitness.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving } from '../view/view.ts';
-import { canRemove } from './removal.ts';
 
 /** The member ID in alarms that name no member. */
 const NOBODY = '0';
@@ -28,18 +29,14 @@ export function disarmLeftovers({ observed, list }: ClusterView): readonly Actio
 }
 
 export function replaceCorrupt(view: ClusterView): Step | undefined {
-  const corrupt = view.members.filter(({ alarms }) => alarms.includes('CORRUPT'));
-  const [first, second] = corrupt.filter((member) => !isLeaving(member));
-  if (isNamelessCorruption(view))
-    return stop('a member is corrupt, but the alarm does not say which');
+  if (isNamelessCorruption(view)) {
+    const message = 'a member is corrupt, but the alarm does not say which';
+    return { actions: [], reason: 'CorruptMembers', message, isMoving: false };
+  }
+  const first = corruptMembers(view).find((member) => !isLeaving(member));
   if (first === undefined) return undefined;
-  if (first.listed === undefined || !canRemove(view, first)) {
-    return stop(`${corrupt.map(({ name }) => name).join(', ')}: the rest would lose the quorum`);
-  }
-  if (second !== undefined && view.counts.voters - corrupt.length < corrupt.length + 1) {
-    return stop(`${corrupt.length} members are corrupt: cannot determine which data is correct`);
-  }
-  if (!mayReplace(view)) return stop(`${first.name} waits for replacement.maxPerHour`);
+  const blocker = preflight(view, first, 'replaceCorrupt');
+  if (blocker !== undefined) return blockedStep(view, blocker);
   const event = warning('PhaseChanged', `${first.name} is corrupt and will be replaced`);
   const change = { phase: 'Replacing', leaveReason: 'Corrupt' } as const;
   return {
@@ -53,8 +50,4 @@ export function isNamelessCorruption({ observed }: ClusterView): boolean {
   return (observed.alarms ?? []).some(
     ({ memberId, type }) => memberId === NOBODY && type === 'CORRUPT',
   );
-}
-
-function stop(message: string): Step {
-  return { actions: [], reason: 'CorruptMembers', message, isMoving: false };
 }

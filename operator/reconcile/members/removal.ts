@@ -13,9 +13,9 @@ import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_RELEASED } from '../../api/labels.ts';
 import { memberOfClaim } from '../../api/names.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
+import { preflight } from '../checks/preflight.ts';
 import { deletePod } from '../objects/pods.ts';
 import { isOfCluster } from '../view/identity.ts';
-import { canRemoveVoter, quorumOf } from '../view/quorum.ts';
 import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import {
   type ClusterView,
@@ -134,7 +134,7 @@ function removeMember(view: ClusterView, member: MemberView): Step | undefined {
   const { listed, name } = member;
   if (listed === undefined || view.clusterId === undefined) return undefined;
   const reason = member.phase === 'Replacing' ? 'Replacing' : 'ScalingIn';
-  if (!canRemove(view, member)) return undefined;
+  if (preflight(view, member, 'completeRemoval') !== undefined) return undefined;
   if (member.isLeader) return moveLeader(view, member, reason, successorsOf(view)[0]);
   const why = member.object.status?.leaveReason ?? 'Removed';
   const event = normal('MemberRemoved', `removed ${name} (${listed.id}): ${why}`);
@@ -146,12 +146,6 @@ function removeMember(view: ClusterView, member: MemberView): Step | undefined {
     reason,
     message: `removing ${name}`,
   };
-}
-
-export function canRemove(view: ClusterView, member: MemberView): boolean {
-  const { counts } = view;
-  if (member.listed?.isLearner === true) return counts.healthy >= quorumOf(counts.voters);
-  return canRemoveVoter(counts, member.isHealthy);
 }
 
 function cleanUp(view: ClusterView, member: MemberView): readonly Action[] {

@@ -5,8 +5,9 @@
 import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
+import { blockedStep } from '../checks/blocked-step.ts';
 import { awaitSuccessor } from '../checks/pod-dry-run.ts';
-import { mayReplace } from '../checks/replacement-budget.ts';
+import { preflight } from '../checks/preflight.ts';
 import { deletePod } from '../objects/pods.ts';
 import { nodeWaitOf } from '../view/node-wait.ts';
 import {
@@ -24,7 +25,6 @@ import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import { isOnUnprovenVersion } from '../view/unproven-version.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
 import { haltRoll, hasFailedRoll } from './failed-roll.ts';
-import { canRemove } from './removal.ts';
 
 /** Recreates an outdated Pod that is not serving, with or without a quorum. */
 export function recreateBrokenPod(view: ClusterView): Step | undefined {
@@ -75,14 +75,8 @@ export function replaceUnhealthy(view: ClusterView): Step | undefined {
   );
   const [victim] = candidates.sort((a, b) => rank(a) - rank(b));
   if (victim === undefined) return waitForUnhealthy(view);
-  if (!canRemove(view, victim)) {
-    const message = `${victim.name} would be replaced, but the rest would lose the quorum`;
-    return { actions: [], reason: 'WaitingForHealth', message, isMoving: false };
-  }
-  if (!mayReplace(view)) {
-    const message = `${victim.name} waits: ${view.spec.replacementsPerHour} were replaced in an hour`;
-    return { actions: [], reason: 'ReplacementsExhausted', message, isMoving: false };
-  }
+  const blocker = preflight(view, victim, 'replace');
+  if (blocker !== undefined) return blockedStep(view, blocker);
   const event = warning(
     'PhaseChanged',
     `replacing ${victim.name}: ${replacementReason(view, victim)}`,

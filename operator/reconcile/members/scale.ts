@@ -9,6 +9,7 @@ import { placeOf } from '../../specs/context.ts';
 import { buildMember } from '../../specs/member.ts';
 import { buildPod } from '../../specs/pod.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
+import { blockedStep } from '../checks/blocked-step.ts';
 import { formerContext } from '../checks/last-valid.ts';
 import {
   awaitDryRun,
@@ -17,7 +18,8 @@ import {
   isPodInvalid,
   refusedPod,
 } from '../checks/pod-dry-run.ts';
-import { isReliable, whyNeeded } from '../view/fitness.ts';
+import { preflight } from '../checks/preflight.ts';
+import { isReliable } from '../view/fitness.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
 import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
@@ -26,7 +28,6 @@ import { fitsBeside } from '../view/pod-quota.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { membersWanted, needsNewMember } from '../view/surge.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
-import { canRemove } from './removal.ts';
 
 export function scale(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined || view.list === undefined) return undefined;
@@ -127,11 +128,8 @@ function unusedName({ observed, context, nowMs, list = [] }: ClusterView): strin
 function scaleIn(view: ClusterView): Step | undefined {
   const victim = [...stayingVoters(view)].sort((a, b) => compareForRemoval(view, a, b))[0];
   if (victim === undefined) return undefined;
-  if (!canRemove(view, victim)) {
-    return hold(`removing ${victim.name} would cause quorum loss`);
-  }
-  const needed = whyNeeded(view, victim, view.counts.voters - 1);
-  if (needed !== undefined) return hold(needed);
+  const blocker = preflight(view, victim, 'remove');
+  if (blocker !== undefined) return blockedStep(view, blocker);
   const event = normal('PhaseChanged', `${victim.name} will be removed`);
   const change = { phase: 'Leaving', leaveReason: 'ScaleIn' } as const;
   return {

@@ -6,25 +6,20 @@
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
+import { blockedStep } from '../checks/blocked-step.ts';
 import { awaitSuccessor } from '../checks/pod-dry-run.ts';
-import { canRemove } from '../members/removal.ts';
+import { preflight } from '../checks/preflight.ts';
 import { scale } from '../members/scale.ts';
 import { moveLeader } from '../members/successors.ts';
 import { deletePod } from '../objects/pods.ts';
-import { isReliable, weakVoters, whyNeeded } from '../view/fitness.ts';
-import { isOnCordonedNode } from '../view/node-wait.ts';
+import { holdsHealthyRoll } from '../view/blocker.ts';
+import { isReliable } from '../view/fitness.ts';
 import { outcomeOf } from '../view/outcomes.ts';
-import { hasOldConfig, hasOldImage, hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
-import { canStopVoter, quorumOf } from '../view/quorum.ts';
+import { hasOldConfig, hasOldImage } from '../view/pod-problems.ts';
+import { VOTERS_TO_HIDE_A_STOP } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { needsNewMember } from '../view/surge.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
-
-/** Begins the message of a roll whose members are all healthy, but must not be stopped. */
-export const ROLL_WAITS = 'the roll waits';
-
-/** The smallest cluster that keeps its quorum while one voter is stopped. */
-const VOTERS_TO_HIDE_A_STOP = 3;
 
 export function rollConfiguration(view: ClusterView): Step | undefined {
   return roll(view, hasOldConfig, 'RollingConfiguration');
@@ -44,18 +39,9 @@ export function roll(
   // Skip members that will be replaced: their successors get the new spec (surge.ts).
   const old = voters.filter((member) => isOld(view, member) && !needsNewMember(view, member));
   if (old.length === 0 || growsFirst(view, voters)) return undefined;
-  const held = whyHeld(view, voters);
-  if (held !== undefined) {
-    return { actions: [], reason: 'WaitingForHealth', message: held, isMoving: false };
-  }
   const free = stoppable(view, old);
   const victim = free.find((it) => !isReliable(it)) ?? free.find((it) => !it.isLeader) ?? free[0];
-  if (victim === undefined) return awaitKept(view, old);
-  if (victim?.pod === undefined) return undefined;
-  if (isVolumeGoing(victim) && !canRemove(view, victim)) {
-    const message = `the volume of ${victim.name} is being deleted, and will be lost with its Pod`;
-    return { actions: [], reason: 'VolumeTerminating', message, isMoving: false };
-  }
+  if (victim?.pod === undefined) return awaitBlocked(view, old);
   const saving = hasOldImage(view, victim) ? awaitUpgradeBackup(view) : undefined;
   if (saving !== undefined) return saving;
   const refused = awaitSuccessor(view, victim, reason);
@@ -78,34 +64,18 @@ export function roll(
 
 /** The outdated members that may be stopped now. */
 function stoppable(view: ClusterView, old: readonly MemberView[]): readonly MemberView[] {
-  const free = old.filter((member) => whyKept(view, member) === undefined);
-  if (free.length > 0 || view.counts.voters < VOTERS_TO_HIDE_A_STOP) return free;
-  // NOSPACE lasts until all members have the new quota, so those on cordoned nodes follow last.
-  return isAtQuota(view) ? old.filter((member) => hasOldQuota(view, member)) : [];
-}
-
-/** True if the database is at its quota. Writes are refused already, and a roll may raise it. */
-function isAtQuota(view: ClusterView): boolean {
-  const { counts, observed } = view;
-  const hasSpace = counts.healthy - weakVoters(view).length >= quorumOf(counts.voters);
-  return hasSpace && observed.alarms?.some(({ type }) => type === 'NOSPACE') === true;
-}
-
-/** Why stopping this member would cost more than a restart; undefined if it would not. */
-function whyKept(view: ClusterView, member: MemberView): string | undefined {
-  const { counts } = view;
-  if (isOnCordonedNode(view, member)) {
-    const node = member.pod?.spec.nodeName;
-    return `the volume of ${member.name} may be bound to the cordoned node ${node}: uncordon or drain it, or delete the Pod if its volume can move`;
-  }
-  if (isAtQuota(view) || counts.voters < VOTERS_TO_HIDE_A_STOP) return undefined;
-  return whyNeeded(view, member, counts.voters);
+  const free = old.filter((member) => preflight(view, member, 'restart') === undefined);
+  if (free.length > 0) return free;
+  return old.filter((member) => preflight(view, member, 'restartForSpace') === undefined);
 }
 
 /** Reports that no outdated member can be stopped. Scaling continues, and may end the wait. */
-function awaitKept(view: ClusterView, old: readonly MemberView[]): Step {
-  const message = `${ROLL_WAITS}: ${old.map((member) => whyKept(view, member)).join('; ')}`;
-  return scale(view) ?? { actions: [], reason: 'WaitingForHealth', message, isMoving: false };
+function awaitBlocked(view: ClusterView, old: readonly MemberView[]): Step | undefined {
+  const [blocker, ...others] = old.flatMap((member) => preflight(view, member, 'restart') ?? []);
+  if (blocker === undefined) return undefined;
+  return (
+    (holdsHealthyRoll(blocker) ? scale(view) : undefined) ?? blockedStep(view, blocker, others)
+  );
 }
 
 /** Detects a version that writes different data after the first member rather than the last. */
@@ -122,21 +92,4 @@ const COMPARISON: Action = {
  */
 function growsFirst({ spec }: ClusterView, voters: readonly MemberView[]): boolean {
   return voters.length < VOTERS_TO_HIDE_A_STOP && spec.replicas >= VOTERS_TO_HIDE_A_STOP;
-}
-
-/** A roll waits if it would lose the quorum, or if a member is already unavailable. */
-function whyHeld({ counts, list }: ClusterView, voters: readonly MemberView[]): string | undefined {
-  if (list === undefined) return 'the member list cannot be read';
-  const away = voters.filter(
-    (member) =>
-      !member.isHealthy ||
-      !member.isPodReady ||
-      !member.isCaughtUp ||
-      member.pod?.metadata.deletionTimestamp !== undefined,
-  );
-  if (away.length > 0) return `waiting for ${away.map(({ name }) => name).join(', ')}`;
-  if (!canStopVoter(counts) || counts.healthy < counts.voters) {
-    return `${counts.healthy} of ${counts.voters} voters are healthy`;
-  }
-  return undefined;
 }

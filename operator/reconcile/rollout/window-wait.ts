@@ -4,6 +4,7 @@ import { scale } from '../members/scale.ts';
 import { defragment } from '../storage/defragment.ts';
 import { awaitAuth } from '../users/auth.ts';
 import { hasOldAuthorities } from '../view/authorities.ts';
+import { hasNoSpaceAlarm } from '../view/fitness.ts';
 import { hasOldConfig, hasOldPod, hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { needsNewMember } from '../view/surge.ts';
@@ -40,7 +41,6 @@ function isRemedy(view: ClusterView, member: MemberView): boolean {
   return isFillingUp(view) && hasOldQuota(view, member);
 }
 
-function isFillingUp({ observed, cluster }: ClusterView): boolean {
-  const isFull = (observed.alarms ?? []).some(({ type }) => type === 'NOSPACE');
-  return isFull || cluster.status?.grown !== undefined;
+function isFillingUp(view: ClusterView): boolean {
+  return hasNoSpaceAlarm(view) || view.cluster.status?.grown !== undefined;
 }

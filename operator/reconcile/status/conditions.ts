@@ -13,6 +13,7 @@ import { interference } from '../takeover/report.ts';
 import { evaluateRotation } from '../tls/ca-rotation.ts';
 import { securedCondition } from '../tls/certificates.ts';
 import { evaluateAuth } from '../users/auth.ts';
+import { corruptMembers, hasNoSpaceAlarm } from '../view/fitness.ts';
 import { evaluatePlacement, sharedNodeText } from '../view/placement.ts';
 import {
   hasFullVolume,
@@ -152,11 +153,11 @@ function readyCondition(
 
 /** A condition has only one reason, so it reports the most severe problem. */
 function degradedCondition(view: ClusterView, applied: ConditionDraft): ConditionDraft {
-  const { members, observed } = view;
+  const { members } = view;
   const inUse = members.filter((member) => member.phase !== 'Dormant' && !isLeaving(member));
   const voters = inUse.filter((member) => !isJoining(member));
-  const spaceless = (observed.alarms ?? []).some((alarm) => alarm.type === 'NOSPACE');
-  const corrupt = members.filter((member) => member.alarms.includes('CORRUPT'));
+  const spaceless = hasNoSpaceAlarm(view);
+  const corrupt = corruptMembers(view);
   const troubles: readonly (readonly [ConditionReason, readonly MemberView[], boolean?])[] = [
     ['CorruptMembers', corrupt, corrupt.length > 1 || isNamelessCorruption(view)],
     ['CorruptMember', corrupt],

@@ -2,6 +2,7 @@
 // space, and only at the configured time of day.
 import { DEFAULTS } from '../../api/defaults.ts';
 import { parseQuantity } from '../../api/quantity.ts';
+import { preflight } from '../checks/preflight.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { defragmentNext } from './space.ts';
@@ -10,10 +11,9 @@ const MINUTE_MS = 60_000;
 const DAY_MINUTES = 1_440;
 
 export function defragment(view: ClusterView): Step | undefined {
-  const { spec, list, counts, nowMs } = view;
-  if (spec.defrag === undefined || list === undefined || counts.healthy < counts.voters) {
-    return undefined;
-  }
+  const { spec, members, nowMs } = view;
+  if (spec.defrag === undefined) return undefined;
+  if (members.some((member) => preflight(view, member, 'defragment'))) return undefined;
   const { minFree = DEFAULTS.defragMinFree, from, until } = spec.defrag;
   if (!isWithin(nowMs, from, until)) return undefined;
   const freedMin = parseQuantity(minFree) ?? Number.MAX_SAFE_INTEGER;

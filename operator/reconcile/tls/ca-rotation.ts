@@ -39,7 +39,7 @@ import {
   sidesOf,
 } from '../view/authorities.ts';
 import { FILES_ARRIVE_MS } from '../view/limits.ts';
-import type { ClusterView, MemberView } from '../view/view.ts';
+import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
 
 export interface Rotation {
   readonly phase: RotationPhase;
@@ -258,8 +258,4 @@ function fingerprintsOf(
 ): ReadonlySet<string> {
   const found = certificates.filter((each) => each.surface === surface && each.use === use);
   return new Set(found.map(({ fingerprint: print }) => print));
-}
-
-function namesOf(members: readonly MemberView[]): string {
-  return members.map(({ name }) => name).join(', ');
 }

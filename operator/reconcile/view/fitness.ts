@@ -3,7 +3,7 @@
 // scale-in, transfers of leadership and the disruption budget all ask isReliable.
 import { compareFitness } from '../../../lib/base/member-report.ts';
 import { quorumOf } from './quorum.ts';
-import type { ClusterView, MemberView } from './view.ts';
+import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
 
 /** True if a quorum may depend on this member. A slow one delays writes, but refuses none. */
 export function isReliable({ fitness }: MemberView): boolean {
@@ -17,17 +17,27 @@ export function weakVoters({ members }: ClusterView): readonly MemberView[] {
   );
 }
 
-/** Why a quorum of `votersAfter` voters needs this member; undefined if it does not. */
-export function whyNeeded(
-  view: ClusterView,
-  member: MemberView,
-  votersAfter: number,
-): string | undefined {
-  const weak = weakVoters(view);
-  if (weak.length === 0 || !isReliable(member)) return undefined;
-  if (view.counts.healthy - weak.length - 1 >= quorumOf(votersAfter)) return undefined;
-  const states = weak.map(
-    ({ name, fitness }) => `${name} (${fitness === 'short' ? 'short of space' : fitness})`,
+/** The number of healthy voters on which a quorum may depend. */
+export function reliableCount(view: ClusterView): number {
+  return view.counts.healthy - weakVoters(view).length;
+}
+
+/** True if the database is at its quota. Writes are refused already, and a roll may raise it. */
+export function isAtQuota(view: ClusterView): boolean {
+  return hasNoSpaceAlarm(view) && reliableCount(view) >= quorumOf(view.counts.voters);
+}
+
+export function hasNoSpaceAlarm({ observed }: ClusterView): boolean {
+  return observed.alarms?.some(({ type }) => type === 'NOSPACE') === true;
+}
+
+/** Voters that are unhealthy, unready or behind. */
+export function awayVoters(view: ClusterView): readonly MemberView[] {
+  return stayingVoters(view).filter(
+    ({ isHealthy, isPodReady, isCaughtUp }) => !(isHealthy && isPodReady && isCaughtUp),
   );
-  return `without ${member.name}, writes would depend on ${states.join(', ')}`;
+}
+
+export function corruptMembers({ members }: ClusterView): readonly MemberView[] {
+  return members.filter(({ alarms }) => alarms.includes('CORRUPT'));
 }

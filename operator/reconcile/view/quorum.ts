@@ -24,6 +24,9 @@ export function canRemoveVoter(
   return voters > 1 && healthy >= quorumOf(voters) && staying >= quorumOf(voters - 1);
 }
 
+/** The smallest cluster that keeps its quorum while one voter is stopped. */
+export const VOTERS_TO_HIDE_A_STOP = 3;
+
 /**
  * Whether a voter may be stopped briefly. With one or two voters any stop loses the quorum. It is
  * still allowed when all are healthy, because the user requested the change and downtime is

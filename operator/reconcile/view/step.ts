@@ -5,6 +5,7 @@ import type { EtcdMemberStatus } from '../../api/etcd-member.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime } from '../../api/time.ts';
 import { type Action, type EventText, normal } from '../../model/action.ts';
+import type { Blocker } from './blocker.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 /** Status fields that only the planner's own actions change. */
@@ -37,6 +38,8 @@ export interface Step {
    * False if the step cannot progress by itself. Progressing is then False, with the same reason.
    */
   readonly isMoving?: boolean;
+  /** Set if the step waits because a member must not be stopped. */
+  readonly blocker?: Blocker;
   readonly latches?: Latches;
   /** The URL schemes that members use from now on; see encryption.ts. */
   readonly encryption?: Pick<EtcdClusterStatus, 'encrypted' | 'opened'>;

@@ -280,3 +280,7 @@ export function isLeaving({ phase, object }: MemberView): boolean {
 export function isJoining({ phase }: MemberView): boolean {
   return phase === 'Pending' || phase === 'Joining' || phase === 'Syncing';
 }
+
+export function namesOf(members: readonly MemberView[]): string {
+  return members.map(({ name }) => name).join(', ');
+}

@@ -1,0 +1,70 @@
+// Turns blockers into the reason and the message of the Progressing condition.
+import { unreachable } from '../../../lib/base/assert.ts';
+import type { ConditionReason } from '../../api/reasons.ts';
+import { type Blocker, type Check, holdsHealthyRoll } from '../view/blocker.ts';
+import { awayVoters, corruptMembers, weakVoters } from '../view/fitness.ts';
+import type { Step } from '../view/step.ts';
+import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
+
+const REASONS: Readonly<Partial<Record<Check, ConditionReason>>> = {
+  volumeGoing: 'VolumeTerminating',
+  replacementsExhausted: 'ReplacementsExhausted',
+};
+
+/** The wait for `blocker`. The message also has the blockers of the other candidates. */
+export function blockedStep(
+  view: ClusterView,
+  blocker: Blocker,
+  others: readonly Blocker[] = [],
+): Step {
+  const { kind, intent } = blocker;
+  const texts = new Set([blocker, ...others].map((each) => textOf(view, each)));
+  return {
+    actions: [],
+    reason: intent === 'replaceCorrupt' ? 'CorruptMembers' : (REASONS[kind] ?? 'WaitingForHealth'),
+    message: `${holdsHealthyRoll(blocker) ? 'the roll waits: ' : ''}${[...texts].join('; ')}`,
+    isMoving: false,
+    blocker,
+  };
+}
+
+function textOf(view: ClusterView, { kind, intent, member }: Blocker): string {
+  switch (kind) {
+    case 'noMemberList':
+      return 'the member list cannot be read';
+    case 'votersAway':
+      return `waiting for ${namesOf(awayVoters(view))}`;
+    case 'votersUnhealthy':
+      return `${view.counts.healthy} of ${view.counts.voters} voters are healthy`;
+    case 'closedNode':
+      return closedNodeText(view, member);
+    case 'weakQuorum':
+      return `without ${member}, writes would depend on ${weakVoters(view).map(withFitness).join(', ')}`;
+    case 'volumeGoing':
+      return `the volume of ${member} is being deleted, and will be lost with its Pod`;
+    case 'quorumLoss':
+      if (intent === 'replaceCorrupt') {
+        return `${namesOf(corruptMembers(view))}: the rest would lose the quorum`;
+      }
+      return intent === 'replace'
+        ? `${member} would be replaced, but the rest would lose the quorum`
+        : `removing ${member} would cause quorum loss`;
+    case 'corruptMajority':
+      return `${corruptMembers(view).length} members are corrupt: cannot determine which data is correct`;
+    case 'replacementsExhausted':
+      return intent === 'replaceCorrupt'
+        ? `${member} waits for replacement.maxPerHour`
+        : `${member} waits: ${view.spec.replacementsPerHour} were replaced in an hour`;
+    default:
+      return unreachable(kind);
+  }
+}
+
+function closedNodeText({ members }: ClusterView, name: string): string {
+  const node = members.find((member) => member.name === name)?.pod?.spec.nodeName;
+  return `the volume of ${name} may be bound to the cordoned node ${node}: uncordon or drain it, or delete the Pod if its volume can move`;
+}
+
+function withFitness({ name, fitness }: MemberView): string {
+  return `${name} (${fitness === 'short' ? 'short of space' : fitness})`;
+}
