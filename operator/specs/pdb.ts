@@ -8,18 +8,17 @@ import { withAppliedHash } from './applied-hash.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
 
 /**
- * `voterCount` comes from the live member list. `floor` replaces the quorum. `weakCount` voters are
- * ready for Kubernetes, but the quorum that a drain leaves must not depend on them.
+ * `voterCount` comes from the live member list. `floor` replaces the quorum. Disk space is ignored:
+ * a higher budget would block every drain, including that of the member that is short of space.
  */
 export function buildBudget(
   context: ClusterContext,
   voterCount: number,
   floor?: number,
-  weakCount: number = 0,
 ): PodDisruptionBudget {
   const { replicas, singleMemberEvictable } = context.spec;
   const members = Math.max(voterCount, replicas);
-  const quorum = Math.min(Math.floor(members / 2) + 1 + weakCount, Math.max(members, 1));
+  const quorum = Math.floor(members / 2) + 1;
   return withAppliedHash({
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',

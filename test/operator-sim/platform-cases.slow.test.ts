@@ -233,13 +233,13 @@ describe('beside members that are short of space', () => {
     expect(running(world).map((name) => world.short.has(name))).toEqual([false, false, false]);
   });
 
-  it('a roll and a drain wait, but not the restart that enlarges the volume', () => {
+  it('a roll waits, but neither a drain nor the restart that enlarges the volume', () => {
     const world = settled();
     const [name] = followers(world);
     world.short.add(name);
     restart(world);
     world.run(5 * MINUTE_MS);
-    expect([deleted(world), world.api.budget.spec.minAvailable]).toEqual([[name], 3]);
+    expect([deleted(world), world.api.budget.spec.minAvailable]).toEqual([[name], 2]);
     expect(says(world, 'Progressing')).toContain(`would depend on ${name} (short of space)`);
     world.offlineResizes.add(`data-${name}`);
     edit(world, { storage: { size: '16Gi' } });

@@ -59,6 +59,15 @@ export class PlatformRules {
     }
   }
 
+  /** The budget protects the quorum, but not disk space: see ADR 28. */
+  checkEviction(name: string): void {
+    const { etcd } = this.#world;
+    const staying = etcd.healthyVoters().filter((voter) => voter.name !== name);
+    if (etcd.voters().length > 2 && etcd.hasQuorum() && staying.length < etcd.quorum()) {
+      throw new Violation(`a drain within the budget stops ${name}, and the quorum is lost`);
+    }
+  }
+
   checkStop(name: string, by: string, quorum?: number): void {
     const world = this.#world;
     if (world.etcd.voters().length > 2 && world.takesWrites() && !world.takesWrites(name, quorum)) {

@@ -112,7 +112,7 @@ export class PlatformWorld extends World {
     const { selector, minAvailable = 0 } = this.api.budget?.spec ?? {};
     const ready = pods.filter((each) => each.status?.ready && selects(selector?.matchLabels, each));
     if (ready.includes(pod) && ready.length <= minAvailable) return;
-    if (ready.includes(pod)) this.rules.checkStop(pod.metadata.name, 'a drain within the budget');
+    if (ready.includes(pod)) this.rules.checkEviction(pod.metadata.name);
     this.deletePod(pod);
     this.stopProcess(pod.metadata.name);
     this.rules.noteChange(`${pod.metadata.name} is evicted`);

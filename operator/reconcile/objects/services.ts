@@ -11,7 +11,6 @@ import { withAppliedHash } from '../../specs/applied-hash.ts';
 import { buildClientService } from '../../specs/client-service.ts';
 import { buildHeadlessService } from '../../specs/headless-service.ts';
 import { buildBudget } from '../../specs/pdb.ts';
-import { weakVoters } from '../view/fitness.ts';
 import { continuedPods } from '../view/ownership.ts';
 import { votersOf } from '../view/source.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -69,14 +68,7 @@ function reconcileBudget(view: ClusterView): readonly Action[] {
   // While the source of a takeover has the majority, one of our voters can be spared.
   const own = view.counts.voters - votersOf(view.source).length;
   const floor = 2 * own < view.counts.voters ? Math.max(own - 1, 0) : undefined;
-  // If all are short of space, blocking drains would save no write.
-  const weak = weakVoters(view).length;
-  const built = buildBudget(
-    context,
-    view.counts.voters,
-    floor,
-    weak < view.counts.voters ? weak : 0,
-  );
+  const built = buildBudget(context, view.counts.voters, floor);
   const matchLabels = narrowed(
     view,
     built.spec.selector.matchLabels,

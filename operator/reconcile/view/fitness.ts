@@ -1,6 +1,6 @@
 // Counts the voters that can be relied on for writes, from the fitness that members publish. A
 // voter that is short of space still votes, but raises NOSPACE once a quorum depends on it. Rolls,
-// scale-in, transfers of leadership and the disruption budget all ask isReliable.
+// scale-in and transfers of leadership all ask isReliable.
 import { compareFitness } from '../../../lib/base/member-report.ts';
 import { quorumOf } from './quorum.ts';
 import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
