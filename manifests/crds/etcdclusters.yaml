@@ -8253,7 +8253,7 @@ spec:
                   type: array
                   description: >-
                     Ready, Available, Progressing, Applied, Degraded, Protected, Secured,
-                    Authenticated, Archived, RotatingAuthorities, DisksHealthy.
+                    Authenticated, Archived, RotatingAuthorities, DisksHealthy, MemberStranded.
                   items:
                     type: object
                     description: A condition.

@@ -14,6 +14,7 @@ export const CONDITION_TYPES = [
   'Archived',
   'RotatingAuthorities',
   'DisksHealthy',
+  'MemberStranded',
 ] as const;
 export type ConditionType = (typeof CONDITION_TYPES)[number];
 
@@ -39,6 +40,8 @@ export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
     'A CA is being rotated. Present only during the rotation; the message says what the next step waits for.',
   DisksHealthy:
     'No member reports a stalled disk or damaged data. Absent while no member reports on its disk; Go etcd does not.',
+  MemberStranded:
+    'A voter is down and waits for its node, because no other node is free. Unknown when the operator cannot tell whether one is. Present only during the wait.',
 };
 
 /** Condition reasons, each with its meaning and remedy. */
@@ -127,7 +130,7 @@ export const CONDITION_REASONS = {
   VersionSkew:
     'spec.version is not a step etcd allows from what is running: at most one minor up or down, and down only from 3.6 on. Change spec.version.',
   WaitingForHealth:
-    'The next step would cause quorum loss or needs every voter healthy; it is taken when they are. A roll also waits for members that are short of space or on a cordoned node. For a member that is down, the message says when it will be replaced, or that it waits for its node.',
+    'The next step would cause quorum loss or needs every voter healthy; it is taken when they are. A roll also waits for members that are short of space or on a cordoned or tainted node. For a member that is down, the message says when it will be replaced, or that it waits for its node.',
   JoinDeadlineExceeded:
     'A learner did not catch up in time and was removed. The operator retries with backoff; check the Pod (image, scheduling, volume).',
   ReplacementCannotJoin:
@@ -225,6 +228,11 @@ export const CONDITION_REASONS = {
     'A member has found damaged data. It repairs itself if the others are a quorum; otherwise the message says what to do.',
   DiskRepaired:
     'A member has repaired damaged data within the last hour. Replace the member if it happens again.',
+  // MemberStranded
+  NoFreeNode:
+    'A new member could not be scheduled, or would put more voters on one node or in one zone. End the maintenance, add a node, or replace the member with the command in the message.',
+  FreeNodeUnknown:
+    'The operator cannot read all Nodes, or cannot tell which of them have room. It replaces the member after six times replacement.unhealthyAfter, perhaps beside another voter.',
   // Archived
   LogArchived:
     'The log is archived up to the last seconds. The message and status.archive.restorable have the time ranges that can be restored. Nothing to do.',

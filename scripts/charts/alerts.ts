@@ -132,6 +132,15 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     description: 'The condition Progressing says what the operator waits for.',
   },
   {
+    alert: 'EtcdMemberStranded',
+    expr: 'etcd_ts_cluster_condition{type="MemberStranded"} == 1',
+    for: '15m',
+    severity: 'warning',
+    summary: 'A voter of an EtcdCluster waits for its node, and no other node is free.',
+    description:
+      'End the maintenance or add a node. The condition MemberStranded has the command that replaces the member; see docs/operator/node-maintenance.md.',
+  },
+  {
     alert: 'EtcdLearnersFail',
     expr: 'etcd_ts_cluster_join_failures >= 3',
     for: '1m',

@@ -1,8 +1,9 @@
 // Turns blockers into the reason and the message of the Progressing condition.
-import { unreachable } from '../../../lib/base/assert.ts';
+import { must, unreachable } from '../../../lib/base/assert.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Blocker, type Check, holdsHealthyRoll } from '../view/blocker.ts';
 import { awayVoters, corruptMembers, weakVoters } from '../view/fitness.ts';
+import { nodeNameOf, ownClosure } from '../view/member-node.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
 
@@ -60,9 +61,15 @@ function textOf(view: ClusterView, { kind, intent, member }: Blocker): string {
   }
 }
 
-function closedNodeText({ members }: ClusterView, name: string): string {
-  const node = members.find((member) => member.name === name)?.pod?.spec.nodeName;
-  return `the volume of ${name} may be bound to the cordoned node ${node}: uncordon or drain it, or delete the Pod if its volume can move`;
+function closedNodeText(view: ClusterView, name: string): string {
+  const member = must(
+    view.members.find((each) => each.name === name),
+    'the blocked member',
+  );
+  const closure = ownClosure(view, member);
+  const remedy =
+    closure === 'cordoned' ? 'uncordon or drain it' : 'drain it, remove or tolerate the taint';
+  return `the volume of ${name} may be bound to the ${closure} node ${nodeNameOf(member)}: ${remedy}, or delete the Pod if its volume can move`;
 }
 
 function withFitness({ name, fitness }: MemberView): string {

@@ -4,13 +4,14 @@ import type { Blocker, Check, Intent } from '../view/blocker.ts';
 import {
   awayVoters,
   corruptMembers,
+  hasNoSpaceAlarm,
   isAtQuota,
   isReliable,
   reliableCount,
   weakVoters,
 } from '../view/fitness.ts';
-import { isOnCordonedNode } from '../view/node-wait.ts';
-import { hasOldQuota, isVolumeGoing } from '../view/pod-problems.ts';
+import { ownClosure } from '../view/member-node.ts';
+import { hasOldQuota, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
 import { canRemoveVoter, quorumOf, VOTERS_TO_HIDE_A_STOP } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -77,8 +78,12 @@ export function exemptionOf(
 
 /** True if the member's next Pod might not start, and refused writes do not justify that risk. */
 function isHeldByNode(view: ClusterView, member: MemberView, intent: Intent): boolean {
-  if (!isOnCordonedNode(view, member)) return false;
+  const closure = ownClosure(view, member);
+  if (closure === undefined) return false;
   if (intent !== 'restartForSpace') return true;
+  // Unlike a cordon, a taint may be permanent, so it never holds back a remedy for refused writes.
+  const isRemedy = hasOldQuota(view, member) || hasShortDisk(member);
+  if (closure === 'tainted') return !(hasNoSpaceAlarm(view) && isRemedy);
   // NOSPACE lasts until no member runs with the old quota.
   const canStayDown = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;
   return !(canStayDown && isAtQuota(view) && hasOldQuota(view, member));

@@ -153,7 +153,9 @@ function outlook(view: ClusterView, member: MemberView): readonly string[] {
   const fate = isComing
     ? `${name} will be replaced at ${formatTime(dueMs)} unless it recovers`
     : `${name} is not replaced ${pod === undefined ? 'while it has no Pod' : 'in this state'}`;
-  if (cause === undefined) return [fate];
-  const command = `kubectl delete etcdmember ${name} -n ${view.context.namespace}`;
-  return [cause, fate, `to replace it now: ${command}`];
+  return cause === undefined ? [fate] : [cause, fate, replaceAdvice(view, member)];
+}
+
+export function replaceAdvice({ context }: ClusterView, { name }: MemberView): string {
+  return `to replace it now: kubectl delete etcdmember ${name} -n ${context.namespace}`;
 }

@@ -30,6 +30,7 @@ import type { Step } from '../view/step.ts';
 import { isTooFullToShrink } from '../view/surge.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 import { evaluateDisks } from './disks.ts';
+import { evaluateStranded } from './stranded.ts';
 
 /** All conditions, in the order in which they are shown. */
 export function judge(
@@ -50,6 +51,7 @@ export function judge(
     evaluateAuth(view),
     evaluateArchive(view),
     evaluateDisks(view),
+    evaluateStranded(view),
   ];
   return [
     readyCondition(view, available, progressing),

@@ -191,10 +191,10 @@ export const HASH_BYTES_PER_SECOND: number = 25 * 1024 ** 2;
 export const HASH_PAUSE_MS_MAX = 1_000;
 
 /**
- * In multiples of replacement.unhealthyAfter, the wait for a cordoned node that is not known to be
- * alive. The default half hour covers a reboot with a firmware update.
+ * In multiples of replacement.unhealthyAfter, the wait for a closed node that is down, or while it
+ * is unknown whether another is free. Half an hour covers a reboot with a firmware update.
  */
-export const CORDONED_NODE_WAIT_FACTOR = 6;
+export const CLOSED_NODE_WAIT_FACTOR = 6;
 /** The wait for an uncordoned node that is down while no other is free. It covers a slow reboot. */
 export const LAST_NODE_WAIT_FACTOR = 3;
 

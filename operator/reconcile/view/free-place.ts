@@ -1,0 +1,81 @@
+// Tells where the replacement of a member could be scheduled. The Nodes show which ones admit its
+// Pod, and the scheduler's message shows how many of those have room, but not which.
+
+import type { Pod } from '../../api/kube-objects.ts';
+import type { ObservedNode } from '../../model/observed.ts';
+import { nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
+import { admits } from './node-filters.ts';
+import { zoneOf } from './placement.ts';
+import { schedulerReportOf } from './scheduler-report.ts';
+import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
+
+/** Whether a new member would get a node and a zone with no more of the other voters. */
+export type Place = 'found' | 'none' | 'unknown';
+
+type NamedNode = ObservedNode & { readonly name: string };
+
+export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Place {
+  const zones = otherVoters(view, member).map((other) => voterZone(view, other));
+  const votersIn = (zone: string | undefined): number =>
+    zones.filter((each) => each !== undefined && each === zone).length;
+  const ownZone = nodeOf(view, member)?.zone;
+  const equal = freeNodes(view, member, pod).filter(
+    ({ zone }) => votersIn(zone) <= votersIn(ownZone),
+  );
+  if (hasRoomAmong(view, member, pod, equal)) return 'found';
+  if (view.observed.listedNodes === 'all') {
+    return equal.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
+  }
+  const isOneZone = new Set([ownZone, ...zones].filter(Boolean)).size <= 1;
+  return isOneZone && fitsUnusedNode(view, member, pod) ? 'found' : 'unknown';
+}
+
+/** The other nodes that admit the Pod, and have no more of the other voters than its own. */
+export function freeNodes(view: ClusterView, member: MemberView, pod: Pod): readonly NamedNode[] {
+  const votersOn = (name: string | undefined): number =>
+    otherVoters(view, member).filter((other) => nodeNameOf(other) === name).length;
+  const before = votersOn(nodeNameOf(member));
+  return openNodes(view, member, pod).filter(({ name }) => votersOn(name) <= before);
+}
+
+/** True if the scheduler's counts leave at least one of these open nodes with room. */
+function hasRoomAmong(
+  view: ClusterView,
+  member: MemberView,
+  pod: Pod,
+  nodes: readonly NamedNode[],
+): boolean {
+  const { full, fitting } = schedulerReportOf(pod);
+  if (nodes.length === 0 || fitting === 0) return false;
+  if (fitting === undefined || view.observed.listedNodes !== 'all') return nodes.length > full;
+  return fittingNow(view, pod) > openNodes(view, member, pod).length - nodes.length;
+}
+
+/** True if more nodes fit than the other voters occupy. Their closed nodes are not among those. */
+function fitsUnusedNode(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  const open = otherVoters(view, member).filter((other) => ownClosure(view, other) === undefined);
+  return fittingNow(view, pod) > new Set(open.map(nodeNameOf)).size;
+}
+
+/** A cordon does not renew the scheduler's message, which may still count that node as fitting. */
+function fittingNow(view: ClusterView, pod: Pod): number {
+  const { fitting = 0, cordoned } = schedulerReportOf(pod);
+  const closed = stayingVoters(view).filter((voter) => ownClosure(view, voter) === 'cordoned');
+  return fitting - Math.max(0, new Set(closed.map(nodeNameOf)).size - cordoned);
+}
+
+/** The known nodes that admit the Pod, apart from the member's own. */
+function openNodes({ observed }: ClusterView, member: MemberView, pod: Pod): readonly NamedNode[] {
+  return [...(observed.nodes ?? [])]
+    .filter(([name, node]) => name !== nodeNameOf(member) && admits(name, node, pod))
+    .map(([name, node]) => ({ ...node, name }));
+}
+
+/** A voter that is Pending still counts for the zone to which it will return. */
+function voterZone(view: ClusterView, voter: MemberView): string | undefined {
+  return nodeOf(view, voter)?.zone ?? zoneOf(view, voter);
+}
+
+function otherVoters(view: ClusterView, member: MemberView): readonly MemberView[] {
+  return stayingVoters(view).filter((other) => other !== member);
+}
