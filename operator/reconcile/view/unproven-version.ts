@@ -1,7 +1,13 @@
 // Tells whether a member is down under a version of the Pod that no other member has proven.
 
+import { canonicalJson } from '../../api/hash.ts';
+import type { Pod } from '../../api/kube-objects.ts';
+import { AGENT_CONTAINER, VOLUME_CONTAINER } from '../../api/names.ts';
+import { isNodeDeleted, nodeOf } from './member-node.ts';
+import { closureOf } from './node-filters.ts';
 import { podVersion } from './outcomes.ts';
 import { hasFullVolume, hasShortDisk } from './pod-problems.ts';
+import { schedulerReportOf } from './scheduler-report.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 /**
@@ -20,9 +26,41 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
   // A roll begins with members that are short of space. If one runs out, the version is innocent.
   const hasSteppedBack = hasShortDisk(member) && member.answer?.disk?.fitness === 'unavailable';
   if (hasSteppedBack || hasFullVolume(member)) return false;
+  if (isKeptOutByNode(view, member, pod)) return false;
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
     other !== member && other.isPodReady && other.pod ? podVersion(other.pod.metadata) : [],
   );
   return running.length > 0 && !running.some((version) => failed.includes(version));
+}
+
+/** True if the Pod is unschedulable for a reason that its former version would have met too. */
+function isKeptOutByNode(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  if (pod.status?.unschedulable !== true) return false;
+  const demands = demandsOf(pod);
+  if (
+    view.members.some((other) => other.isPodReady && other.pod && demandsOf(other.pod) === demands)
+  )
+    return true;
+  const { fitting, cordoned } = schedulerReportOf(pod);
+  // A version that fits no node would fail in a new member too.
+  if (fitting === 0) return false;
+  const node = nodeOf(view, member);
+  if (node === undefined) return isNodeDeleted(view, member) || cordoned > 0;
+  // The former version may have tolerated a taint that this one does not.
+  const tolerations = view.members.flatMap((each) => each.pod?.spec.tolerations ?? []);
+  return !node.isReady || closureOf(node, tolerations) !== undefined;
+}
+
+/** The parts of a Pod by which the scheduler filters nodes, apart from its data volume. */
+function demandsOf({ spec }: Pod): string {
+  const { affinity, nodeSelector, tolerations, topologySpreadConstraints, overhead } = spec;
+  const containers = [...spec.containers, ...(spec.initContainers ?? [])]
+    .filter(({ name }) => name !== VOLUME_CONTAINER && name !== AGENT_CONTAINER)
+    .map(({ resources, ports }) => [resources, ports]);
+  const claims = spec.volumes
+    .filter(({ name }) => name !== 'data')
+    .flatMap(({ persistentVolumeClaim, ephemeral }) => persistentVolumeClaim ?? ephemeral ?? []);
+  const rules = { affinity, nodeSelector, tolerations, topologySpreadConstraints };
+  return canonicalJson({ ...rules, overhead, containers, claims });
 }
