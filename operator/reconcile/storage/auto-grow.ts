@@ -10,8 +10,8 @@ import { grownAbove } from '../../api/grown.ts';
 import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
+import { type GrowthStep } from '../view/growth-step.ts';
 import {
-  FREE_ENOUGH_FRACTION,
   GROWTH_FACTOR,
   GROWTH_MS_MAX,
   SHRINK_ROOM_FRACTION,
@@ -19,9 +19,8 @@ import {
 } from '../view/limits.ts';
 import { hasFullVolume, hasOldConfig, hasOldPod, hasShortDisk } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
+import { capacityOf, growthDue, nearlyFull, quotaWanted, usageOf } from '../view/usage.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { type GrowthStep, nextGrowth } from './growth-step.ts';
-import { quotaWanted, usageOf } from './space.ts';
 import { refusedGrowth } from './volume-expansion.ts';
 
 export function growStorage(view: ClusterView): Step | undefined {
@@ -110,30 +109,6 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
   return { kind: 'volumes', bytes: Math.min(size * GROWTH_FACTOR, limit) };
 }
 
-function growthDue(view: ClusterView): GrowthStep | undefined {
-  const { autoGrow, size } = view.spec.storage;
-  if (autoGrow === undefined || nearlyFull(view).length === 0) return undefined;
-  return nextGrowth({
-    quotaBytes: quotaWanted(view.spec),
-    sizeBytes: parseQuantity(size) ?? Number.MAX_SAFE_INTEGER,
-    volumeBytes: Math.min(...view.members.map(capacityOf)),
-    limitBytes: parseQuantity(autoGrow.limit) ?? 0,
-  });
-}
-
-/**
- * Compares the bytes in use, since the database reuses free space before it grows. Under a NOSPACE
- * alarm without noSpaceRemedy, compares the total size, which raised the alarm.
- */
-function nearlyFull(view: ClusterView): readonly MemberView[] {
-  const enough = quotaWanted(view.spec) * FREE_ENOUGH_FRACTION;
-  return view.members.filter((member) => {
-    const { inUseBytes = 0, sizeBytes = 0 } = usageOf(view, member) ?? {};
-    const isStuck = member.alarms.includes('NOSPACE') && !view.spec.noSpaceRemedy;
-    return member.listed !== undefined && (isStuck ? sizeBytes : inUseBytes) >= enough;
-  });
-}
-
 function isSteady(view: ClusterView): boolean {
   const { list, counts, members, orphans } = view;
   if (list === undefined || orphans.length > 0 || counts.healthy < counts.voters) return false;
@@ -145,9 +120,4 @@ function isSteady(view: ClusterView): boolean {
       member.object.metadata.deletionTimestamp === undefined &&
       !hasOldPod(view, member),
   );
-}
-
-/** Less than the requested size until the volume and its file system have been expanded. */
-function capacityOf({ claim }: MemberView): number {
-  return parseQuantity(claim?.status?.capacity?.storage ?? '0') ?? 0;
 }

@@ -11,8 +11,7 @@
 //    full of what is needed      -> left to a person, who deletes keys or raises the quota
 
 import { formatTime, parseTime } from '../../api/time.ts';
-import type { Action } from '../../model/action.ts';
-import { normal, warning } from '../../model/action.ts';
+import { type Action, normal, warning } from '../../model/action.ts';
 import {
   COMPACT_AGAIN_MS,
   COMPACT_DELETED_MS,
@@ -22,16 +21,10 @@ import {
 } from '../view/limits.ts';
 import { hasFullVolume, hasShortDisk } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
+import { type Usage, usageOf } from '../view/usage.ts';
 import type { ClusterView } from '../view/view.ts';
 import { isGrowing } from './auto-grow.ts';
-import {
-  defragmentNext,
-  type SpaceStatus,
-  spaceOf,
-  type Usage,
-  usageOf,
-  withoutCompaction,
-} from './space.ts';
+import { defragmentNext, type SpaceStatus, spaceOf, withoutCompaction } from './space.ts';
 
 export function remedyNoSpace(view: ClusterView): Step | undefined {
   const { list, observed, members, spec, nowMs } = view;

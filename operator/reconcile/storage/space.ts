@@ -2,9 +2,8 @@
 // leadership transfer. etcd serves no requests while it defragments, whereas an etcd-ts member
 // keeps serving.
 
-import type { EtcdClusterStatus, ResolvedSpec } from '../../api/etcd-cluster.ts';
-import { QUOTA_BYTES_DEFAULT } from '../../api/limits.ts';
-import { formatBytes, parseQuantity } from '../../api/quantity.ts';
+import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { formatBytes } from '../../api/quantity.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
@@ -12,28 +11,10 @@ import { moveLeader } from '../members/successors.ts';
 import { DEFRAGMENT_MS_MAX, DEFRAGMENT_RETRY_MS } from '../view/limits.ts';
 import { hasOldConfig, isWaiting } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
+import { type Usage, usageOf } from '../view/usage.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 export type SpaceStatus = NonNullable<EtcdClusterStatus['space']>;
-
-export interface Usage {
-  readonly sizeBytes: number;
-  readonly inUseBytes: number;
-  readonly quotaBytes: number;
-}
-
-/** Undefined while the member does not answer. */
-export function usageOf({ spec }: ClusterView, { answer }: MemberView): Usage | undefined {
-  if (answer === undefined) return undefined;
-  const quotaBytes = answer.dbQuotaBytes ?? quotaWanted(spec);
-  return { sizeBytes: answer.dbSizeBytes, inUseBytes: answer.dbInUseBytes, quotaBytes };
-}
-
-/** The quota for new Pods. Members that have not been rolled yet may have another. */
-export function quotaWanted({ options }: ResolvedSpec): number {
-  const asked = parseQuantity(options.quotaBackendBytes ?? '0') ?? 0;
-  return asked > 0 ? asked : QUOTA_BYTES_DEFAULT;
-}
 
 /** Carries status.space forward, unless a step overrides it. */
 export function keptSpace(view: ClusterView): Latches {

@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatBytes, parseQuantity, quantityOf } from '../../../operator/api/quantity.ts';
-import { nextGrowth, type Room } from '../../../operator/reconcile/storage/growth-step.ts';
+import { nextGrowth, type Room } from '../../../operator/reconcile/view/growth-step.ts';
 
 const GIB = 2 ** 30;
 

@@ -1,7 +1,7 @@
 // Computes how far a nearly full database grows: to twice its quota, on volumes of twice that size,
 // and never beyond the limit. Volumes grow first, because a quota larger than its volume does not
 // prevent a full disk.
-import { GROWTH_FACTOR, SHRINK_ROOM_FRACTION } from '../view/limits.ts';
+import { GROWTH_FACTOR, SHRINK_ROOM_FRACTION } from './limits.ts';
 
 export interface Room {
   readonly quotaBytes: number;
