@@ -106,7 +106,7 @@ export class PlatformRules {
 
   /**
    * True if the member's volume is bound to a node that is being drained, and the operator may not
-   * read Nodes. Nothing shows the drain then: a limit that docs/operator/placement.md states.
+   * read Nodes. Nothing shows the drain then: a limit that docs/operator/node-maintenance.md states.
    */
   #isDrainedUnseen(name: string): boolean {
     const world = this.#world;
@@ -122,6 +122,9 @@ export class PlatformRules {
     if (own === undefined || world.schedulableNodes().includes(own)) {
       throw new Violation(`${name} is replaced, although its volume and its node are intact`);
     }
+    // Refused writes are worse than a shared node, if a new member would end them.
+    const withSpace = others.filter((voter) => !world.short.has(voter.name)).length;
+    if (!world.takesWrites() && withSpace + 1 >= world.etcd.quorum()) return;
     const votersOn = (node: string): number =>
       others.filter((voter) => world.nodeOf(voter.name) === node).length;
     if (!world.schedulableNodes().some((node) => votersOn(node) <= votersOn(own))) {

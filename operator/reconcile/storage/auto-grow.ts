@@ -10,6 +10,7 @@ import { grownAbove } from '../../api/grown.ts';
 import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
+import { hasNoSpaceAlarm } from '../view/fitness.ts';
 import { type GrowthStep } from '../view/growth-step.ts';
 import {
   GROWTH_FACTOR,
@@ -17,7 +18,13 @@ import {
   SHRINK_ROOM_FRACTION,
   WAIT_REPORT_MS,
 } from '../view/limits.ts';
-import { hasFullVolume, hasOldConfig, hasOldPod, hasShortDisk } from '../view/pod-problems.ts';
+import {
+  hasFullVolume,
+  hasOldConfig,
+  hasOldPod,
+  hasOldQuota,
+  hasShortDisk,
+} from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import { capacityOf, growthDue, nearlyFull, quotaWanted, usageOf } from '../view/usage.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -112,12 +119,14 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
 function isSteady(view: ClusterView): boolean {
   const { list, counts, members, orphans } = view;
   if (list === undefined || orphans.length > 0 || counts.healthy < counts.voters) return false;
+  // A roll that waits for a node or a window must not keep writes refused.
+  const isBehind = hasNoSpaceAlarm(view) ? hasOldQuota : hasOldPod;
   return members.every(
     (member) =>
       member.phase === 'Voter' &&
       member.isPodReady &&
       member.isCaughtUp &&
       member.object.metadata.deletionTimestamp === undefined &&
-      !hasOldPod(view, member),
+      !isBehind(view, member),
   );
 }

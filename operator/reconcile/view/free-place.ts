@@ -2,15 +2,18 @@
 // Pod, and the scheduler's message shows how many of those have room, but not which.
 
 import type { Pod } from '../../api/kube-objects.ts';
+import { recordOf } from '../../api/pod-rules.ts';
 import type { ObservedNode } from '../../model/observed.ts';
 import { nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
-import { admits } from './node-filters.ts';
-import { zoneOf } from './placement.ts';
+import { admits, REQUIRED, recordsOf, selects } from './node-filters.ts';
+import { LABEL_ZONE, zoneOf } from './placement.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
 
 /** Whether a new member would get a node and a zone with no more of the other voters. */
 export type Place = 'found' | 'none' | 'unknown';
+
+const LABEL_HOSTNAME = 'kubernetes.io/hostname';
 
 type NamedNode = ObservedNode & { readonly name: string };
 
@@ -28,6 +31,33 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   }
   const isOneZone = new Set([ownZone, ...zones].filter(Boolean)).size <= 1;
   return isOneZone && fitsUnusedNode(view, member, pod) ? 'found' : 'unknown';
+}
+
+/** True with evidence that a new member would be scheduled at all, perhaps beside another voter. */
+export function hasAnyPlace(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  const keys = separatingKeys(pod);
+  const isApart = (node: NamedNode): boolean =>
+    otherVoters(view, member).every((other) =>
+      keys.every((key) => {
+        if (key === LABEL_HOSTNAME) return nodeNameOf(other) !== node.name;
+        return key === LABEL_ZONE
+          ? voterZone(view, other) !== node.zone
+          : nodeOf(view, other)?.labels?.[key] !== node.labels?.[key];
+      }),
+    );
+  if (hasRoomAmong(view, member, pod, openNodes(view, member, pod).filter(isApart))) return true;
+  return view.observed.listedNodes !== 'all' && keys.length === 0 && fittingNow(view, pod) > 0;
+}
+
+/** The topology keys of hard rules that keep members apart. The scheduler's counts ignore these. */
+function separatingKeys({ spec, metadata }: Pod): readonly string[] {
+  const terms = recordsOf(recordOf(spec.affinity?.['podAntiAffinity'])[REQUIRED]);
+  const spreads = recordsOf(spec.topologySpreadConstraints).filter(
+    ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',
+  );
+  return [...terms, ...spreads]
+    .filter(({ labelSelector }) => selects(recordOf(labelSelector), metadata.labels))
+    .map(({ topologyKey }) => String(topologyKey));
 }
 
 /** The other nodes that admit the Pod, and have no more of the other voters than its own. */

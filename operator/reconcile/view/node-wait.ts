@@ -2,6 +2,7 @@
 // replacement beside another voter would turn minutes of maintenance into a lasting risk. If the
 // node is cordoned, tainted or full, the first row that applies gives the wait:
 //
+//    refused writes need the voter, and any node takes a new one  replacement.unhealthyAfter
 //    a new member would get a node and zone with no more voters   replacement.unhealthyAfter
 //    the node is ready, and no Node is such a place               for as long as that lasts
 //    otherwise                                                    six times that field
@@ -12,12 +13,13 @@
 import { findCondition } from '../../api/conditions.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import { parseTime } from '../../api/time.ts';
-import { equalPlace, freeNodes, type Place } from './free-place.ts';
+import { equalPlace, freeNodes, hasAnyPlace, type Place } from './free-place.ts';
 import { CLOSED_NODE_WAIT_FACTOR, LAST_NODE_WAIT_FACTOR } from './limits.ts';
 import { isNodeDeleted, nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
 import { admits } from './node-filters.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import { isOnUnprovenVersion } from './unproven-version.ts';
+import { doWritesNeedAbsentVoter } from './usage.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 export interface NodeWait {
@@ -53,20 +55,23 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
   }
   const absence = absenceOf(view, member, pod);
   if (absence === undefined) return undefined;
-  const { place, state } = absence;
+  const { state, waitFactor } = absence;
+  const isUrgent = doWritesNeedAbsentVoter(view) && hasAnyPlace(view, member, pod);
+  const place = isUrgent ? 'found' : absence.place;
   if (place === 'found' && object.status?.timerPausedAt === undefined) return undefined;
   const node = nodeNameOf(member);
   return {
     message: `the node of ${member.name}${node === undefined ? '' : `, ${node},`} ${state}${PLACE_TEXTS[place]}`,
     place,
-    untilMs: endOfWaitMs(view, member, absence),
+    untilMs: endOfWaitMs(view, member, place, waitFactor),
   };
 }
 
 function endOfWaitMs(
   view: ClusterView,
   member: MemberView,
-  { place, waitFactor }: Absence,
+  place: Place,
+  waitFactor: number,
 ): number {
   const { unhealthyAfterMs } = view.spec;
   const sinceMs = Math.max(

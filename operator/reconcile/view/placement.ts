@@ -5,7 +5,7 @@ import { quorumOf } from './quorum.ts';
 import { type ClusterView, isLeaving, type MemberView } from './view.ts';
 
 /** Kubernetes copies it from the Node to the Pod since 1.35. */
-const LABEL_ZONE = 'topology.kubernetes.io/zone';
+export const LABEL_ZONE = 'topology.kubernetes.io/zone';
 
 type DomainOf = (view: ClusterView, member: MemberView) => string | undefined;
 

@@ -3,9 +3,12 @@
 import type { ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../api/limits.ts';
 import { parseQuantity } from '../../api/quantity.ts';
+import { hasNoSpaceAlarm, isAtQuota, weakVoters } from './fitness.ts';
 import { type GrowthStep, nextGrowth } from './growth-step.ts';
 import { FREE_ENOUGH_FRACTION } from './limits.ts';
-import type { ClusterView, MemberView } from './view.ts';
+import { hasOldQuota } from './pod-problems.ts';
+import { quorumOf } from './quorum.ts';
+import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
 
 export interface Usage {
   readonly sizeBytes: number;
@@ -53,4 +56,17 @@ export function nearlyFull(view: ClusterView): readonly MemberView[] {
 /** Less than the requested size until the volume and its file system have been expanded. */
 export function capacityOf({ claim }: MemberView): number {
   return parseQuantity(claim?.status?.capacity?.storage ?? '0') ?? 0;
+}
+
+/** True if writes are refused, and stay refused for as long as a voter is down. */
+export function doWritesNeedAbsentVoter(view: ClusterView): boolean {
+  if (!hasNoSpaceAlarm(view)) return false;
+  const { voters } = view.counts;
+  // With the absent voters replaced, the quorum would not depend on those that are short of space.
+  if (!isAtQuota(view)) return voters - weakVoters(view).length >= quorumOf(voters);
+  // A larger quota needs a roll, and a roll needs every voter.
+  const isRollDue = stayingVoters(view).some(
+    (voter) => voter.isHealthy && hasOldQuota(view, voter),
+  );
+  return isRollDue || (growthDue(view)?.kind ?? 'limit') !== 'limit';
 }
