@@ -19,6 +19,7 @@ import { defaultQuotaModeOf } from '../specs/quota-mode.ts';
 import { noteArchive } from './backups/archive.ts';
 import { assertInvariants } from './checks/invariants.ts';
 import { underInvalidSpec } from './checks/last-valid.ts';
+import { nodeWaitBlocker } from './checks/preflight.ts';
 import { CONCERNS } from './concerns.ts';
 import { deleteCluster, isOrphaning } from './lifecycle/deletion.ts';
 import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
@@ -111,7 +112,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
     isStatusChanged: canonicalJson(status) !== canonicalJson(seen.cluster.status ?? {}),
     requeueAfterMs: Math.min(requeueAfterMs(view, actions, step), untilDueMs(view, held)),
     rollState: rollStateOf(view),
-    blocker: step.blocker,
+    blocker: nodeWaitBlocker(view) ?? step.blocker,
   };
 }
 

@@ -43,6 +43,8 @@ function textOf(view: ClusterView, { kind, intent, member }: Blocker): string {
       return `without ${member}, writes would depend on ${weakVoters(view).map(withFitness).join(', ')}`;
     case 'volumeGoing':
       return `the volume of ${member} is being deleted, and will be lost with its Pod`;
+    case 'nodeWait':
+      return `${member} waits for its node`;
     case 'quorumLoss':
       if (intent === 'replaceCorrupt') {
         return `${namesOf(corruptMembers(view))}: the rest would lose the quorum`;

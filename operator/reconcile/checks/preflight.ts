@@ -11,6 +11,7 @@ import {
   weakVoters,
 } from '../view/fitness.ts';
 import { ownClosure } from '../view/member-node.ts';
+import { nodeWaitOf } from '../view/node-wait.ts';
 import { hasOldQuota, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
 import { canRemoveVoter, quorumOf, VOTERS_TO_HIDE_A_STOP } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
@@ -33,7 +34,7 @@ const CHECKS: Readonly<Record<Intent, readonly Check[]>> = {
   remove: ['quorumLoss', 'weakQuorum'],
   // Deleting an EtcdMember is the way out of every wait, so it overrides the check for disk space.
   completeRemoval: ['quorumLoss'],
-  replace: ['quorumLoss', 'replacementsExhausted'],
+  replace: ['nodeWait', 'quorumLoss', 'replacementsExhausted'],
   replaceCorrupt: ['quorumLoss', 'corruptMajority', 'replacementsExhausted'],
   defragment: ['noMemberList', 'votersUnhealthy'],
 };
@@ -48,6 +49,7 @@ const FAILS: Readonly<Record<Check, Fails>> = {
   closedNode: isHeldByNode,
   weakQuorum: leavesWeakQuorum,
   volumeGoing: (view, member) => isVolumeGoing(member) && losesQuorum(view, member),
+  nodeWait: (view, member) => (nodeWaitOf(view, member)?.untilMs ?? 0) > view.nowMs,
   quorumLoss: losesQuorum,
   corruptMajority: hasCorruptMajority,
   replacementsExhausted: (view) => !mayReplace(view),
@@ -61,6 +63,14 @@ export function preflight(
 ): Blocker | undefined {
   const kind = CHECKS[intent].find((check) => FAILS[check](view, member, intent));
   return kind && { kind, intent, member: member.name };
+}
+
+/** The blocker of a cluster whose members are down only because they wait for their nodes. */
+export function nodeWaitBlocker(view: ClusterView): Blocker | undefined {
+  const blockers = view.members
+    .filter((member) => !member.isPodReady && !isLeaving(member))
+    .map((member) => preflight(view, member, 'replace'));
+  return blockers.every((blocker) => blocker?.kind === 'nodeWait') ? blockers[0] : undefined;
 }
 
 export type Exemption = 'deletion' | 'restore' | 'hibernation' | 'recovery';

@@ -21,6 +21,7 @@ export type Check =
   | 'closedNode'
   | 'weakQuorum'
   | 'volumeGoing'
+  | 'nodeWait'
   | 'quorumLoss'
   | 'corruptMajority'
   | 'replacementsExhausted';
