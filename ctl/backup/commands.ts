@@ -4,6 +4,7 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
+import { archiveMomentName } from '../../lib/base/archive-moment.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
@@ -262,8 +263,8 @@ function memberOf({ flags }: Invocation): Pick<RestoreOrder, 'directory' | 'plan
 }
 
 function readMoment(time: string): Pick<RestoreOrder, 'name' | 'moment'> {
-  if (time === LATEST) return { name: 'the end of the archive', moment: { kind: 'end' } };
-  return { name: `the archive at ${time}`, moment: momentOf(time) };
+  if (time === LATEST) return { name: archiveMomentName(time), moment: { kind: 'end' } };
+  return { name: archiveMomentName(time), moment: momentOf(time) };
 }
 
 function onlyName({ args }: Invocation): string {

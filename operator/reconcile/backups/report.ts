@@ -1,5 +1,7 @@
 // Parses the report that the agent writes when it has stored or restored a backup. A Pod's output
 // is untrusted, so each field is validated.
+
+import { archiveMomentName } from '../../../lib/base/archive-moment.ts';
 import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import type { EtcdBackupStatus } from '../../api/gen/etcd-backup.ts';
 import type { Pod } from '../../api/kube-objects.ts';
@@ -98,8 +100,6 @@ export function whyUnproven(
   { file, toTime }: { readonly file?: string; readonly toTime?: string },
 ): string | undefined {
   if (restored === undefined) return 'the restore reported no source, revision and hash';
-  // Must match the wording in ctl/backup/commands.ts.
-  const moment = toTime === 'latest' ? 'the end of the archive' : `the archive at ${toTime}`;
-  const wanted = toTime === undefined ? file : moment;
+  const wanted = toTime === undefined ? file : archiveMomentName(toTime);
   return restored.file === wanted ? undefined : `${USED_VOLUME}, not ${wanted}`;
 }

@@ -14,7 +14,12 @@ import { ARCHIVE_WRITE_MS, RESTORE_REFUSALS_MAX, RESTORE_START_MS_MAX } from '..
 import { outcomeOf } from '../view/outcomes.ts';
 import type { ClusterView } from '../view/view.ts';
 import { firstPlace } from './restore-state.ts';
-import { buildStagedClaim, reconcileStagedClaims, stagedClaim } from './restore-volumes.ts';
+import {
+  buildStagedClaim,
+  claimFailure,
+  reconcileStagedClaims,
+  stagedClaim,
+} from './restore-volumes.ts';
 
 export type FetchState = { readonly message: string } & (
   | { readonly kind: 'working'; readonly action?: Action }
@@ -66,7 +71,7 @@ export function fetchState(view: ClusterView, restoring: Restoring): FetchState 
   const end = agentEnd(pod);
   if (end?.isSuccess === true) {
     const doubt = whyUnproven(restoredBy(pod), restoring.source ?? {});
-    if (doubt !== undefined) return { kind: 'failed', message: `${name}: ${doubt}` };
+    if (doubt !== undefined) return { kind: 'failed', message: claimFailure(name, doubt) };
     return { kind: 'verified', volumeUID: uid, message: `verified the data in ${name}` };
   }
   if (pod.metadata.deletionTimestamp !== undefined) {
@@ -74,7 +79,7 @@ export function fetchState(view: ClusterView, restoring: Restoring): FetchState 
   }
   if (end === undefined) return follow(view, pod);
   const why = end.report.trim();
-  return { kind: 'failed', message: why.startsWith(USED_VOLUME) ? `${name}: ${why}` : why };
+  return { kind: 'failed', message: why.startsWith(USED_VOLUME) ? claimFailure(name, why) : why };
 }
 
 function follow({ nowMs }: ClusterView, { metadata, status }: Pod): FetchState {

@@ -48,7 +48,7 @@ export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
       listedNames.has(owner) || observed.pods.some(({ metadata }) => metadata.name === owner);
     if (isUsed || (owner === wanted && aborted !== true)) return [];
     // Deleting the claim could delete data that is not this cluster's.
-    if (cluster.status?.lastRestore?.message.startsWith(`${name}: ${USED_VOLUME}`) === true) {
+    if (cluster.status?.lastRestore?.message.startsWith(claimFailure(name, USED_VOLUME)) === true) {
       const event = normal('VolumeReleased', `kept ${name}: ${USED_VOLUME}`);
       const labels = { [LABEL_RELEASED]: 'true' };
       return [{ kind: 'labelClaim', name, uid, labels, chain: name, event }];
@@ -56,6 +56,11 @@ export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
     const event = normal('VolumeDeleted', `deleted ${name}: its restore has ended`);
     return [{ kind: 'deleteClaim', name, uid, chain: name, event }];
   });
+}
+
+/** A format: status.lastRestore stores it, and an operator of another release may read it. */
+export function claimFailure(claim: string, why: string): string {
+  return `${claim}: ${why}`;
 }
 
 /** The remaining volumes of the cluster that the restore replaces. */
