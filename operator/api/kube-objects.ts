@@ -117,6 +117,8 @@ export interface PersistentVolumeClaim {
     readonly accessModes: readonly string[];
     readonly resources: { readonly requests: { readonly storage: string } };
     readonly storageClassName?: string;
+    /** Set by Kubernetes when it binds the claim. */
+    readonly volumeName?: string;
   };
   readonly status?: {
     readonly phase?: string;

@@ -58,6 +58,8 @@ export const ANNOTATION_RESTORE = 'etcd-ts.io/restore';
 export const ANNOTATION_SWAP_BACK = 'etcd-ts.io/swap-back';
 /** On a claim that was created for a member whose first Pod checks that the volume is unused. */
 export const ANNOTATION_EXPECT_EMPTY = 'etcd-ts.io/expect-empty';
+/** On a claim whose contents a restore in place has written and verified. */
+export const ANNOTATION_RESTORED = 'etcd-ts.io/restored';
 /** On a Pod that restores a backup: the UID of the volume that it fills. */
 export const ANNOTATION_VOLUME_UID = 'etcd-ts.io/volume-uid';
 /** On an EtcdCluster: a metadata.generation to roll out regardless of the maintenance window. */

@@ -81,6 +81,10 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'Changes with its Secrets, so that the kubelet refreshes the mounted files at once.',
   ],
   ANNOTATION_ATTEMPT: ['backup Pod', 'The number of the attempt.'],
+  ANNOTATION_RESTORED: [
+    'PersistentVolumeClaim',
+    'A restore in place has written and verified its contents.',
+  ],
   ANNOTATION_VOLUME_UID: ['restore Pod', 'The UID of the claim that it fills.'],
   ANNOTATION_EXPECT_EMPTY: [
     'PersistentVolumeClaim',

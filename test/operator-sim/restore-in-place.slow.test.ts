@@ -122,6 +122,41 @@ describe('a restore that cannot be done stops nobody', () => {
   });
 });
 
+it.each([
+  ['waits', 'static', '@abort', true],
+  ['runs', 'static', '@abort', true],
+  ['runs', 'static', 'last', true],
+  ['fails', 'static', undefined, true],
+  ['findsData', 'static', '@abort', true],
+  ['findsData', 'provisioned', '@abort', true],
+  ['succeeds', 'static', '@abort', false],
+  ['runs', 'provisioned', '@abort', false],
+  ['fails', 'provisioned', undefined, false],
+])(
+  'a restore whose Pod %s on a %s volume, ended by %s, keeps the claim: %s',
+  (fetch, volume, request, isKept) => {
+    const { world, trace } = running();
+    const { claims, agents } = world.api;
+    Object.assign(world, { fetch: 'waits', hash: 8 });
+    world.ask('last', trace);
+    world.until(() => agents.size > 0, trace);
+    const claim = claims.get(`data-${world.status.restoring.member}`);
+    const volumeName = volume === 'static' ? 'disk-1' : `pvc-${claim.metadata.uid}`;
+    world.api.update(claims, {
+      ...claim,
+      spec: { ...claim.spec, volumeName },
+      status: { phase: 'Bound' },
+    });
+    world.fetch = fetch;
+    if (fetch === 'succeeds') world.until(() => agents.size === 0, trace);
+    if (request !== undefined) world.request(request);
+    world.rounds(40, trace);
+    expect(claims.get(claim.metadata.name)?.metadata.labels[LABEL_RELEASED]).toBe(
+      isKept ? 'true' : undefined,
+    );
+  },
+);
+
 describe.each(POINTS)('in phase %s (seed %i)', (phase, seed) => {
   it('an abort returns to the old volumes', () => {
     const { world, trace, clusterID, claims } = at(phase, seed);

@@ -33,8 +33,9 @@ export function reconcileRestoreObjects(view: ClusterView): readonly Action[] {
   const state = restoring?.phase === 'Fetching' ? fetchState(view, restoring) : undefined;
   const next = state?.kind === 'working' && state.action !== undefined ? [state.action] : [];
   return [
-    ...removeFetchPods(view, fetchPod(view)),
+    // First, since the report of a Pod may be the reason to keep its claim.
     ...reconcileStagedClaims(view),
+    ...removeFetchPods(view, fetchPod(view)),
     ...inChain('restore', next),
   ];
 }

@@ -2,10 +2,16 @@
 // counts as released until its member has booted, and the old ones stop being released on an abort.
 import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
-import { LABEL_RELEASED, RELEASED_FOR_RESTORE } from '../../api/labels.ts';
+import {
+  ANNOTATION_RESTORED,
+  ANNOTATION_VOLUME_UID,
+  LABEL_RELEASED,
+  RELEASED_FOR_RESTORE,
+} from '../../api/labels.ts';
 import { claimName, memberOfClaim } from '../../api/names.ts';
 import { type Action, normal } from '../../model/action.ts';
 import { buildClaim } from '../../specs/pvc.ts';
+import { agentEnd, restoredBy } from '../backups/report.ts';
 import type { Restoring } from '../backups/restore.ts';
 import { isOfCluster } from '../view/identity.ts';
 import { type ClusterView, isJoining, isLeaving } from '../view/view.ts';
@@ -32,8 +38,8 @@ function stagedClaims({ observed, context }: ClusterView): readonly PersistentVo
 }
 
 /**
- * A staged volume becomes an ordinary one when its member boots, and is deleted if no restore needs
- * it.
+ * A staged volume becomes an ordinary one when its member boots. If no restore needs it, it is
+ * deleted, unless it may hold data that the restore did not write.
  */
 export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
   const { cluster, members, observed, listedNames } = view;
@@ -46,16 +52,54 @@ export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
     if (member !== undefined) return member.isBooted && !isLeaving(member) ? [reclaim(claim)] : [];
     const isUsed =
       listedNames.has(owner) || observed.pods.some(({ metadata }) => metadata.name === owner);
-    if (isUsed || (owner === wanted && aborted !== true)) return [];
-    // Deleting the claim could delete data that is not this cluster's.
-    if (cluster.status?.lastRestore?.message.startsWith(claimFailure(name, USED_VOLUME)) === true) {
-      const event = normal('VolumeReleased', `kept ${name}: ${USED_VOLUME}`);
+    if (isUsed) return [];
+    if (owner === wanted && aborted !== true) return markRestored(view, claim);
+    const doubt = whyKept(view, claim);
+    if (doubt !== undefined) {
+      const event = normal('VolumeReleased', `kept ${name}: ${doubt}`);
       const labels = { [LABEL_RELEASED]: 'true' };
       return [{ kind: 'labelClaim', name, uid, labels, chain: name, event }];
     }
     const event = normal('VolumeDeleted', `deleted ${name}: its restore has ended`);
     return [{ kind: 'deleteClaim', name, uid, chain: name, event }];
   });
+}
+
+/** Copies the evidence of a verified restore to the claim, which outlasts status.restoring. */
+function markRestored(
+  { cluster }: ClusterView,
+  { metadata }: PersistentVolumeClaim,
+): readonly Action[] {
+  const { name, uid = '' } = metadata;
+  const isMarked = metadata.annotations?.[ANNOTATION_RESTORED] !== undefined;
+  if (isMarked || cluster.status?.restoring?.volumeUID !== uid) return [];
+  const annotations = { [ANNOTATION_RESTORED]: 'true' };
+  const event = normal('VolumeMarked', `${name} has the restored data`);
+  return [{ kind: 'labelClaim', name, uid, labels: {}, annotations, chain: name, event }];
+}
+
+/** Undefined only with evidence that the claim holds nothing but the work of its restore. */
+function whyKept(
+  { cluster, observed }: ClusterView,
+  claim: PersistentVolumeClaim,
+): string | undefined {
+  const { name, uid = '', annotations } = claim.metadata;
+  const pod = observed.restorePods?.find(
+    ({ metadata }) => metadata.annotations?.[ANNOTATION_VOLUME_UID] === uid,
+  );
+  const source = pod && agentEnd(pod)?.isSuccess ? restoredBy(pod)?.file : undefined;
+  const isRefused =
+    // The agent of release 0.2.0 reports an empty source for data that it found.
+    source === '' ||
+    pod?.status?.report?.includes(USED_VOLUME) ||
+    cluster.status?.lastRestore?.message.startsWith(claimFailure(name, USED_VOLUME));
+  if (isRefused) return USED_VOLUME;
+  const { volumeName } = claim.spec;
+  // A provisioner names a new, empty volume after the UID of its claim.
+  const wasEmpty = volumeName?.endsWith(uid) ?? claim.status?.phase !== 'Bound';
+  const isRestored = source !== undefined || annotations?.[ANNOTATION_RESTORED] !== undefined;
+  if (wasEmpty || isRestored) return undefined;
+  return 'its volume may hold earlier data; delete the claim if it does not';
 }
 
 /** A format: status.lastRestore stores it, and an operator of another release may read it. */
