@@ -4,7 +4,7 @@ import { fitnessOf } from '../../lib/base/member-report.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
-import { writeOut } from '../../lib/process/output.ts';
+import { printErrorLine, writeOut } from '../../lib/process/output.ts';
 import type { EtcdCluster, MemberStatusEntry } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import { compareSuccessors, type Successor } from '../api/successor.ts';
@@ -53,6 +53,9 @@ export const replaceCommand: Command = command(
   },
   async (workplace, { args: [name] }) => {
     const member = await findMember(workplace, name);
+    // The warning must not require the permission to read the cluster.
+    const cluster = await findCluster(workplace, member.spec.clusterName).catch(() => undefined);
+    if (cluster !== undefined) warnOfShortMembers(cluster, member);
     await deleteMember(workplace, member);
     writeOut(`${member.metadata.name} is being replaced\n`);
   },
@@ -67,6 +70,7 @@ export const removeCommand: Command = command(
   async (workplace, { args: [name] }) => {
     const member = await findMember(workplace, name);
     const cluster = await findCluster(workplace, member.spec.clusterName);
+    warnOfShortMembers(cluster, member);
     await uninterrupted(() => removeMember(workplace, cluster, member));
   },
 );
@@ -99,6 +103,19 @@ async function removeMember(
   }
   await resume({ paused }, `the EtcdMember ${member.metadata.name} is deleted`);
   writeOut(`${member.metadata.name} is being removed; spec.replicas is ${replicas - 1}\n`);
+}
+
+/** The operator does not check disk space for a member whose EtcdMember is deleted. */
+function warnOfShortMembers({ status }: EtcdCluster, { metadata }: EtcdMember): void {
+  const staying = (status?.members ?? []).filter(
+    ({ name, role }) => name !== metadata.name && (role === 'Voter' || role === 'Leader'),
+  );
+  const short = staying.filter(({ fitness }) => fitness === 'short').map(({ name }) => name);
+  const withSpace = staying.filter(({ healthy }) => healthy).length - short.length;
+  if (short.length === 0 || 2 * withSpace > staying.length) return;
+  printErrorLine(
+    `Warning: without ${metadata.name}, writes depend on ${short.join(', ')} (short of space), and may be refused`,
+  );
 }
 
 async function deleteMember(workplace: Workplace, { metadata }: EtcdMember): Promise<void> {

@@ -72,3 +72,22 @@ it('does not warn of a pause that was refused', async () => {
   const { code, errors } = await remove(() => 403);
   expect([code, errors]).toEqual([1, expect.not.stringContaining('paused')]);
 });
+
+it.each([
+  ['remove', 'abc', 'c', true],
+  ['replace', 'abc', 'c', true],
+  ['replace', 'abc', 'b', false],
+  ['remove', 'abcde', 'c', false],
+])('%s of b among %s, with %s short of space, warns: %s', async (verb, all, short, warns) => {
+  const members = [...all].map((letter) => ({
+    name: `main-${letter}`,
+    role: letter === 'a' ? 'Leader' : 'Voter',
+    healthy: true,
+    ...(letter === short && { fitness: 'short' }),
+  }));
+  rig.api.holding = () => undefined;
+  rig.put({ members }, { replicas: all.length });
+  const { code, errors } = await rig.run(`${verb} main-b`);
+  expect([code, rig.api.objects.has(`${MEMBERS}/main-b`)]).toEqual([0, false]);
+  expect(errors).toMatch(warns ? /writes depend on main-c \(short of space\)/ : /^$/);
+});
