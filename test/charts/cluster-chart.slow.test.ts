@@ -107,6 +107,15 @@ describe('helm test', () => {
   ])('with %j runs %s', (values, image) => {
     expect(podOf(values).containers[0].image).toBe(image);
   });
+
+  it('has the resources and the user of a member, unless it is given its own resources', () => {
+    const resources = { requests: { cpu: '250m', memory: '300Mi' }, limits: { memory: '400Mi' } };
+    const pod = podOf({ resources, pod: { securityContext: { runAsUser: 1_000_680_000 } } });
+    expect(pod.containers[0].resources).toEqual(resources);
+    expect(pod.securityContext).toMatchObject({ runAsNonRoot: true, runAsUser: 1_000_680_000 });
+    const tests = { resources: { limits: { memory: '128Mi' } } };
+    expect(podOf({ resources, tests }).containers[0].resources).toEqual(tests.resources);
+  });
 });
 
 describe('the specification', () => {

@@ -18,11 +18,9 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   securityContext:
-    runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
-    seccompProfile:
-      type: RuntimeDefault
+    {{- $security := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") }}
+    {{- range $key, $value := (.Values.pod).securityContext }}{{ $_ := set $security $key $value }}{{ end }}
+    {{- toYaml $security | nindent 4 }}
   {{- with (.Values.image).pullSecrets }}
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
@@ -83,10 +81,11 @@ spec:
       resources:
         {{- toYaml .Values.tests.resources | nindent 8 }}
       {{- else if .Values.resources }}
-      # A ResourceQuota refuses a Pod that does not state what it counts.
+      # Only the members' own values are certain to satisfy the namespace's LimitRange.
       resources:
-        requests: { cpu: 100m, memory: 128Mi }
-        limits: { cpu: 500m, memory: 128Mi }
+        {{- range $kind, $amounts := pick .Values.resources "requests" "limits" }}
+        {{ $kind }}: {{ pick (default dict $amounts) "cpu" "memory" "ephemeral-storage" | toJson }}
+        {{- end }}
       {{- end }}
       securityContext:
         allowPrivilegeEscalation: false
