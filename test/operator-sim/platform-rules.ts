@@ -106,7 +106,7 @@ export class PlatformRules {
 
   /**
    * True if the member's volume is bound to a node that is being drained, and the operator may not
-   * read Nodes. Nothing shows the drain then: a limit that docs/operator/node-maintenance.md states.
+   * read Nodes. Nothing shows the drain then: see docs/operator/node-maintenance.md.
    */
   #isDrainedUnseen(name: string): boolean {
     const world = this.#world;
