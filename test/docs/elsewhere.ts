@@ -13,6 +13,12 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
   ...['save monday', 'restore monday'].map(
     (words): Listed => ['docs/azure.md', words, 'test/ctl/backup.azure.slow.test.ts'],
   ),
+  ...operator(
+    'node-maintenance',
+    'test/kubernetes/shipped/node-upgrades.ts',
+    'uncordon',
+    'pool=old',
+  ),
   ['docs/package.md', 'npm pack', 'test/package'],
   ['README.md', 'kind:up', 'test/kind/operator.ts'],
   ...['put greeting', 'endpoint health', 'bitnami'].map(

@@ -16,11 +16,8 @@ import { HOST_ADDRESS, NODES_FOLDER, planNode } from './plan.ts';
 import { network, takeDown } from './scripts.ts';
 
 const READY_WITHIN_MS = 120_000;
-/**
- * How many nodes one run may have, one after another: they have a digit in their names and
- * addresses.
- */
-const NODES_MAX = 9;
+/** How many nodes one run may have, one after another. Each has a token and routes. */
+const NODES_MAX = 15;
 
 let isClaimed = false;
 
@@ -51,7 +48,7 @@ export class NodesCluster {
     try {
       await cluster.#dns.start(HOST_ADDRESS);
       await cluster.#volumes.start();
-      await Promise.all(Array.from({ length: count }, () => cluster.#add()));
+      await Promise.all(Array.from({ length: count }, () => cluster.add()));
     } catch (error) {
       await cluster.stop();
       throw error;
@@ -81,17 +78,22 @@ export class NodesCluster {
    * Ready.
    */
   async replace(name: string): Promise<void> {
+    this.discard(name);
+    await this.add();
+  }
+
+  /** Forgets a machine that is off, with its disk. */
+  discard(name: string): void {
     const old = this.machine(name);
     old.wipe();
     this.#machines.splice(this.#machines.indexOf(old), 1);
-    await this.#add();
   }
 
   /**
    * A node that only takes Pods which name it, and is none of `machines`. Resolves with its name.
    */
   async addApart(): Promise<string> {
-    await this.#add();
+    await this.add();
     const machine = this.#machines.pop();
     if (machine === undefined) throw new Error('no machine was added');
     this.#apart.push(machine);
@@ -101,7 +103,8 @@ export class NodesCluster {
     return name;
   }
 
-  async #add(): Promise<void> {
+  /** Resolves with the name of a new node, when it is Ready. */
+  async add(): Promise<string> {
     this.#added += 1;
     if (this.#added > NODES_MAX) throw new Error(`more than ${NODES_MAX} nodes in one run`);
     const plan = planNode(this.#added);
@@ -110,6 +113,7 @@ export class NodesCluster {
     network('node', plan.index, NODES_MAX);
     machine.start();
     await this.nodeReady(plan.name);
+    return plan.name;
   }
 
   machine(name: string): NodeMachine {

@@ -53,7 +53,7 @@ export async function runNodes(tally: Tally, options: NodesOptions): Promise<voi
     else await runStory(tally, cluster, kubectl);
     if (!isNamed || shipped.length > 0) {
       const { kube, plane } = cluster;
-      const place = { kube, kubectl, kubeconfig: plane.kubeconfig, assets, folder };
+      const place = { kube, kubectl, kubeconfig: plane.kubeconfig, assets, folder, nodes: cluster };
       await runShipped(tally, { ...place, hostAddress: HOST_ADDRESS, isOurs: true }, shipped);
     }
     if (isNamed && ids.length === 0) return;

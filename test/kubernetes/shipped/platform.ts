@@ -75,6 +75,40 @@ async function setQuota({ rig, core }: Workspace, name: string, hard: object): P
   await until('the quota has counted', used);
 }
 
+/** The namespace admits little but the members' own resources, and has room for one more Pod. */
+export async function runStrictNamespace(space: Workspace): Promise<string> {
+  const { kube, folder } = space.rig;
+  const [min, max] = [
+    { cpu: '200m', memory: '300Mi' },
+    { cpu: '400m', memory: '400Mi' },
+  ];
+  const limits = ['Container', 'Pod'].map((type) => ({
+    type,
+    min,
+    max,
+    maxLimitRequestRatio: { cpu: '2' },
+  }));
+  await kube.create(`${space.core}/limitranges`, {
+    metadata: { name: 'narrow' },
+    spec: { limits },
+  });
+  await setQuota(space, 'all', { pods: '2', 'requests.cpu': '400m', 'limits.memory': '800Mi' });
+  await space.kubectl(
+    'label',
+    `namespace/${space.namespace}`,
+    'pod-security.kubernetes.io/enforce=restricted',
+  );
+  const values = join(folder, `${space.namespace}-values.json`);
+  writeFileSync(values, JSON.stringify({ replicas: 1, resources: { requests: min, limits: max } }));
+  await space.shell(`helm install main charts/etcd-ts-cluster -f ${values}`);
+  await space.ready('main');
+  match(await space.shell('helm test main'), /Phase: +Succeeded/);
+  const bucket = { s3: await space.s3({ bucket: 'etcd-backups' }) };
+  await space.backUp('strict', { clusterName: 'main', bucket });
+  await space.shell('kubectl etcd-ts restore main strict --yes');
+  return '';
+}
+
 /** Only two of three larger Pods fit. */
 export async function runSmallQuota(space: Workspace): Promise<string> {
   const { kube } = space.rig;

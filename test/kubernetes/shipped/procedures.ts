@@ -5,7 +5,14 @@ import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './
 import { runEncryption } from './encryption.ts';
 import { runLargeStore } from './large-store.ts';
 import { MANUAL_JOBS } from './manual.ts';
-import { runAdmission, runChartNotes, runDeletions, runSmallQuota } from './platform.ts';
+import { runNodeUpgrades } from './node-upgrades.ts';
+import {
+  runAdmission,
+  runChartNotes,
+  runDeletions,
+  runSmallQuota,
+  runStrictNamespace,
+} from './platform.ts';
 import { runRollBack } from './roll-back.ts';
 import {
   runAborts,
@@ -37,6 +44,7 @@ export const PROCEDURES: readonly Job[] = [
   },
   { name: 'used-volumes', title: 'are refused and left unchanged', run: runUsedVolumes },
   { name: 'limit-range', title: 'admits backups and restores', run: runLimitRange },
+  { name: 'strict-namespace', title: 'admits every Pod of ours', run: runStrictNamespace },
   { name: 'admission', title: 'refuses the same Pods as the model', run: runAdmission },
   { name: 'small-quota', title: 'stops a roll with all members running', run: runSmallQuota },
   { name: 'deletions', title: 'match the model, and orphans are picked up', run: runDeletions },
@@ -81,4 +89,11 @@ export const PROCEDURES: readonly Job[] = [
       isAlone: true,
     }),
   ),
+  // Last, since it leaves nodes with other names.
+  {
+    name: 'node-upgrades',
+    title: 'in place and to a new pool, by the manual',
+    run: runNodeUpgrades,
+    isAlone: true,
+  },
 ];

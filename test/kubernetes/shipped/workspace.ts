@@ -13,6 +13,7 @@ import { TIED_TREE } from '../../support/tied.ts';
 import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
 import type { Kubectl } from '../nodes/kubectl.ts';
+import type { NodesCluster } from '../nodes/nodes-cluster.ts';
 import { AZURE_ORIGIN, type ObjectStore, S3_ENDPOINT, SHIPPED_LABELS } from './object-store.ts';
 
 export const API_VERSION = 'etcd-ts.io/v1alpha1';
@@ -35,6 +36,8 @@ export interface Rig {
   readonly hostAddress: string;
   /** The nodes are those of ../nodes: we control their disks, and they have no registry. */
   readonly isOurs: boolean;
+  /** The machines, if they are ours. */
+  readonly nodes?: NodesCluster;
 }
 
 let opened = 0;
