@@ -1,0 +1,110 @@
+// Goal: a wait for a node is reported, ends on time and holds up no other cluster. Method: single
+// situations that the table of outcomes cannot show. A failure means a silent or endless wait, or
+// an intact member that is replaced in vain.
+import { expect, it } from 'vitest';
+import { findCondition } from '../../operator/api/conditions.ts';
+import { ANNOTATION_CONFIG_HASH } from '../../operator/api/labels.ts';
+import { planWithinLimit } from '../../operator/reconcile/roll-limit.ts';
+import { Trial } from './outcomes/trial.ts';
+import { edit, restart, withMemory } from './platform.ts';
+
+function drained(words: string, prepare = (_trial) => {}) {
+  const trial = new Trial(`local ${words}`.split(' '));
+  const { world } = trial;
+  const { name } = world.podsOn('node0')[0].metadata;
+  trial.close('node0');
+  trial.drain('node0', 1);
+  prepare(trial);
+  trial.run(1);
+  const condition = (type) => findCondition(world.api.cluster.status.conditions, type);
+  return { trial, world, name, condition, isKept: () => world.api.members.has(name) };
+}
+
+it.each([
+  ['cordon', 'True', 'is cordoned'],
+  ['taint small-nodes', 'True', 'is tainted'],
+  ['no-room', 'True', 'has no room'],
+  ['cordon many-nodes', 'Unknown', 'is cordoned'],
+  ['taint unread', 'Unknown', 'may be tainted or full'],
+])('with %s, MemberStranded is %s until the node opens', (words, status, state) => {
+  const { trial, world, name, condition } = drained(words);
+  const message = expect.stringMatching(
+    `node0, ${state},.*kubectl delete etcdmember ${name} -n db`,
+  );
+  expect(condition('MemberStranded')).toMatchObject({ status, message });
+  world.open('node0');
+  trial.run(1);
+  expect(condition('MemberStranded')).toBeUndefined();
+});
+
+it('a long wait outlasts short doubts about the Nodes, but not a lasting one', () => {
+  const { trial, world, isKept } = drained('cordon');
+  trial.run(40);
+  for (const isInDoubt of [true, false, true, false, true]) {
+    world.hasManyNodes = isInDoubt;
+    trial.run(4);
+    expect(isKept()).toBe(true);
+  }
+  trial.run(3);
+  expect(isKept()).toBe(false);
+});
+
+it('a later cordon is not taken for a free node while the scheduler has not looked again', () => {
+  const { trial, world, name, isKept } = drained('cordon many-nodes');
+  const { problem } = world.api.pods.get(name).status;
+  world.schedulerMessage = () => problem;
+  trial.close('node1');
+  trial.run(20);
+  expect(isKept()).toBe(true);
+});
+
+it.each([
+  [{}, true],
+  [{ options: { quotaBackendBytes: '6Gi' } }, false],
+])('beside a full database and the change %j, the member is kept: %s', (change, expected) => {
+  const { trial, world, isKept } = drained('cordon');
+  world.space.fillWithKeys(world.etcd);
+  edit(world, change);
+  trial.run(10);
+  expect(isKept()).toBe(expected);
+});
+
+it('a larger Pod that fits no node does not cost the member of a drained one', () => {
+  const { trial, isKept } = drained('cordon many-nodes small-nodes', ({ world }) =>
+    edit(world, withMemory('64Gi')),
+  );
+  trial.run(45);
+  expect(isKept()).toBe(true);
+});
+
+it('a roll that adds a toleration does not wait for the taint', () => {
+  const trial = new Trial(['movable', 'taint']);
+  trial.close('node0');
+  restart(trial.world);
+  trial.run(5);
+  expect(trial.isSettled()).toBe(false);
+  edit(trial.world, { pod: { tolerations: [{ key: 'maintenance', operator: 'Exists' }] } });
+  trial.run(5);
+  expect(trial.isSettled()).toBe(true);
+});
+
+it.each([
+  ['cordon', 'earlier'],
+  ['taint', undefined],
+  ['cordon 1-member', undefined],
+])('with %s and the Pod version %s, a waiting cluster gives up its roll slot', (words, hash) => {
+  const { trial, world, name } = drained(words);
+  const nextState = () => {
+    const seen = structuredClone(world.observe(0));
+    for (const { metadata } of seen.pods) {
+      if (hash && metadata.name !== name) metadata.annotations[ANNOTATION_CONFIG_HASH] = hash;
+    }
+    const record = { version: `${seen.cluster.metadata.uid}/1`, state: 'rolling' };
+    return planWithinLimit(seen, { limit: 1, taken: 1, record }, world.nowMs).record.state;
+  };
+  expect(nextState()).toBe('queued');
+  world.held.set(name, { restartCount: 3, ready: false, waitingReason: 'CrashLoopBackOff' });
+  world.open('node0');
+  trial.run(1);
+  expect(nextState()).toBe('rolling');
+});
