@@ -136,9 +136,10 @@ export function refusedPod(view: ClusterView): string | undefined {
   const outcome = podOutcome(view.observed.outcomes, view.podVersion);
   if (outcome === undefined) return standingRefusal(view);
   const old = view.members.find((member) => hasOldPod(view, member));
-  // A full quota is no obstacle to a cluster that has all its Pods.
+  // A full quota or a failed request is no obstacle to a cluster that has all its Pods.
   const isComplete = old === undefined && view.counts.voters >= view.spec.replicas;
-  if (isComplete && exceededQuota(outcome.refusal?.message ?? '') !== undefined) return undefined;
+  const { message = '', isFinal = true } = outcome.refusal ?? {};
+  if (isComplete && (!isFinal || exceededQuota(message) !== undefined)) return undefined;
   return refusalFor(outcome, old?.pod) ?? standingRefusal(view);
 }
 
