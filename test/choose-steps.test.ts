@@ -7,7 +7,7 @@ import { chooseSteps, minutesOf, PART_STEPS, type PartStep } from './choose-step
 import { FOLDERS } from './folders.ts';
 import { BUDGET_MINUTES, CI_PARTS } from './suites.ts';
 
-const COMMITS = Array.from({ length: 100 }, (_, index) => `commit ${index}`);
+const COMMITS = Array.from({ length: 600 }, (_, index) => `commit ${index}`);
 const EVERYTHING = Object.keys(FOLDERS);
 
 const namesOf = (steps: readonly PartStep[]): string[] => steps.map(({ name }) => name);
@@ -53,11 +53,26 @@ it('takes the longest folder of a file, and fills the remaining time', () => {
   expect(minutesOf(byHash)).toBeGreaterThan(BUDGET_MINUTES / 2);
 });
 
-it.each([
-  ['nothing', []],
-  ['everything', EVERYTHING],
-])("runs the commit's part, and in time every step, when %s has changed", (_, changed) => {
-  const runs = runsOf(changed);
+it('runs the simulator and procedures when both Raft and the operator have changed', () => {
+  const runs = runsOf(['server/raft/core.ts', 'operator/reconcile/plan.ts']);
+  const both = runs.filter((names) => names.includes('sim') && names.includes('procedures'));
+  expect(both.length).toBeGreaterThan(0.75 * COMMITS.length);
+});
+
+it('gives no time to a skipped step', () => {
+  for (const commit of COMMITS) {
+    const { forChanges, byHash } = chooseSteps(commit, ['operator/cli/main.ts'], ['nodes']);
+    expect(namesOf(forChanges)).toContain('procedures');
+    expect(namesOf([...forChanges, ...byHash])).not.toContain('nodes');
+  }
+});
+
+it('runs every step in time when everything has changed', () => {
+  expect(new Set(runsOf(EVERYTHING).flat())).toEqual(new Set(namesOf(PART_STEPS)));
+});
+
+it("runs the commit's part, and in time every step, when nothing has changed", () => {
+  const runs = runsOf([]);
   for (const [index, commit] of COMMITS.entries()) {
     const { part } = chooseSteps(commit, []);
     expect(runs[index]).toEqual(expect.arrayContaining(namesOf(stepsOf(part))));

@@ -31,16 +31,29 @@ export const PART_STEPS: readonly PartStep[] = Object.entries(SUITES).flatMap(
     ),
 );
 
-export function chooseSteps(commit: string, changedFiles: readonly string[]): StepChoice {
+/** One commit in so many is the turn of its part, even if that displaces the `first` steps. */
+const LONG_TURN_EVERY = 5;
+
+/** `skipped` steps will not run, so they get none of the budget. */
+export function chooseSteps(
+  commit: string,
+  changedFiles: readonly string[],
+  skipped: readonly string[] = [],
+): StepChoice {
   const part = partOf(commit, 'steps', CI_PARTS) + 1;
   const folders = [...new Set(changedFiles.flatMap((file) => folderOf(file) ?? []))].sort();
   const rows = folders.map((folder) => FOLDERS[folder]);
-  const ordered = inOrder(commit, part);
+  const ordered = inOrder(commit, part).filter(({ name }) => !skipped.includes(name));
+  const isLongTurn = partOf(commit, 'turn', LONG_TURN_EVERY) === 0;
   const relevant = ordered.filter(({ name }) =>
     rows.some(({ first = [], steps }) => first.includes(name) || steps.includes(name)),
   );
   const chosen: PartStep[] = [];
-  for (const step of new Set([...firstOf(relevant, rows, part), ...relevant, ...ordered])) {
+  for (const step of new Set([
+    ...firstOf(relevant, rows, part, isLongTurn),
+    ...relevant,
+    ...ordered,
+  ])) {
     if (minutesOf([...chosen, step]) <= BUDGET_MINUTES) chosen.push(step);
   }
   return {
@@ -71,16 +84,17 @@ function inOrder(commit: string, part: number): readonly PartStep[] {
 }
 
 /**
- * The steps that go ahead of the hash's order. Long steps must still get their turn, so none goes
- * ahead if together they need over half of the budget, nor one whose `within` has its turn.
+ * The steps that go ahead of the hash's order. Long steps must still get their turn, so those that
+ * need over half of the budget yield on a long turn, and others to their `within` in its part.
  */
 function firstOf(
   relevant: readonly PartStep[],
   rows: readonly Folder[],
   part: number,
+  isLongTurn: boolean,
 ): readonly PartStep[] {
   const first = relevant.filter(({ name }) => rows.some((row) => row.first?.includes(name)));
-  if (minutesOf(first) > BUDGET_MINUTES / 2) return [];
+  if (minutesOf(first) > BUDGET_MINUTES / 2) return isLongTurn ? [] : first;
   const due = relevant.filter(({ parts }) => parts.includes(part));
   return first.filter(({ within }) => !due.some(({ name }) => name === within));
 }

@@ -61,7 +61,12 @@ async function choose(): Promise<{ chosen: readonly PartStep[]; report: string }
     process.exit(2);
   }
   const commit = await headCommit();
-  const { part, folders, forChanges, byHash, leftOut } = chooseSteps(commit, await changedFiles());
+  const skipped = (process.env['CI_SKIP'] ?? '').split(' ');
+  const { part, folders, forChanges, byHash, leftOut } = chooseSteps(
+    commit,
+    await changedFiles(),
+    skipped,
+  );
   const chosen = [...forChanges, ...byHash];
   const report = [
     `slow steps of commit ${commit.slice(0, 10) || 'unknown'}: about ${minutesOf(chosen)} of ${BUDGET_MINUTES} minutes; CI_FULL=1 runs all`,
