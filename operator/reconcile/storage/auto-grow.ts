@@ -11,7 +11,7 @@ import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { hasNoSpaceAlarm } from '../view/fitness.ts';
-import { type GrowthStep } from '../view/growth-step.ts';
+import type { GrowthStep } from '../view/growth-step.ts';
 import {
   GROWTH_FACTOR,
   GROWTH_MS_MAX,
