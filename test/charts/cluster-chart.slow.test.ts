@@ -116,6 +116,14 @@ describe('helm test', () => {
     const tests = { resources: { limits: { memory: '128Mi' } } };
     expect(podOf({ resources, tests }).containers[0].resources).toEqual(tests.resources);
   });
+
+  it.each([
+    [{ requests: { cpu: 2, memory: '5Gi' } }, { cpu: '500m', memory: '1Gi' }],
+    [{ requests: { memory: '900M' }, limits: { cpu: '1.5', memory: 8e9 } }, { memory: '900M' }],
+  ])('is smaller than a member with %j', (resources, requests) => {
+    const limits = { cpu: '500m', memory: '1Gi' };
+    expect(podOf({ resources }).containers[0].resources).toEqual({ requests, limits });
+  });
 });
 
 describe('the specification', () => {

@@ -81,11 +81,8 @@ spec:
       resources:
         {{- toYaml .Values.tests.resources | nindent 8 }}
       {{- else if .Values.resources }}
-      # Only the members' own values are certain to satisfy the namespace's LimitRange.
       resources:
-        {{- range $kind, $amounts := pick .Values.resources "requests" "limits" }}
-        {{ $kind }}: {{ pick (default dict $amounts) "cpu" "memory" "ephemeral-storage" | toJson }}
-        {{- end }}
+        {{- include "etcd-ts-cluster.testResources" .Values.resources | nindent 8 }}
       {{- end }}
       securityContext:
         allowPrivilegeEscalation: false
