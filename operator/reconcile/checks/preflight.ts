@@ -4,7 +4,6 @@ import type { Blocker, Check, Intent } from '../view/blocker.ts';
 import {
   awayVoters,
   corruptMembers,
-  hasNoSpaceAlarm,
   isAtQuota,
   isReliable,
   reliableCount,
@@ -91,9 +90,8 @@ function isHeldByNode(view: ClusterView, member: MemberView, intent: Intent): bo
   const closure = ownClosure(view, member);
   if (closure === undefined) return false;
   if (intent !== 'restartForSpace') return true;
-  // Unlike a cordon, a taint may be permanent, so it never holds back a remedy for refused writes.
-  const isRemedy = hasOldQuota(view, member) || hasShortDisk(member);
-  if (closure === 'tainted') return !(hasNoSpaceAlarm(view) && isRemedy);
+  // Unlike a cordon, a taint may be permanent, so it never holds back a restart for more space.
+  if (closure === 'tainted') return !hasOldQuota(view, member) && !hasShortDisk(member);
   // NOSPACE lasts until no member runs with the old quota.
   const canStayDown = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;
   return !(canStayDown && isAtQuota(view) && hasOldQuota(view, member));

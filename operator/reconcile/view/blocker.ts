@@ -4,7 +4,7 @@
 /** The purpose for which a member would stop serving. */
 export type Intent =
   | 'restart'
-  /** The last resort of a roll: a restart on a closed node, if that may end a NOSPACE alarm. */
+  /** The last resort of a roll: a restart on a closed node, if that may make space for writes. */
   | 'restartForSpace'
   /** The choice of a member to leave in a scale-in. */
   | 'remove'
