@@ -50,7 +50,7 @@ function nextState(
 ): SlotState {
   if (before === 'exempt') return before;
   // A maintenance may last for days, and says nothing about the new Pods.
-  if (blocker?.kind === 'nodeWait') return 'queued';
+  if (before === 'rolling' && blocker?.kind === 'nodeWait') return 'queued';
   if (rollState === 'current') {
     // Hold the slot until the last Pod is back, so that a failure stops the rollout at this
     // cluster.
