@@ -108,3 +108,48 @@ it.each([
   trial.run(1);
   expect(nextState()).toBe('rolling');
 });
+
+it('a new operator does not queue a waiting cluster whose Pods are current', () => {
+  const { world } = drained('cordon');
+  const { record } = planWithinLimit(world.observe(0), { limit: 0, taken: 0 }, world.nowMs);
+  expect(record.state).toBe('exempt');
+});
+
+it('a taint does not hold back a larger quota until writes are refused', () => {
+  const trial = new Trial(['movable', 'taint', 'quota']);
+  const { space, etcd } = trial.world;
+  trial.close('node0');
+  const before = space.quotaOf(etcd.leaderId);
+  space.fill(etcd, 0.9);
+  trial.run(10);
+  expect(etcd.list.map(({ id }) => space.quotaOf(id) / before)).toEqual([2, 2, 2]);
+});
+
+it('a brief shortage of disk space does not cost the drained member', () => {
+  const { trial, world, isKept } = drained('cordon');
+  trial.run(10);
+  world.short.add(world.podsOn('node2')[0].metadata.name);
+  trial.run(3);
+  expect([world.takesWrites(), isKept()]).toEqual([false, true]);
+});
+
+it('refused writes do not cost a member whose successor may get no volume', () => {
+  const { trial, world, name, isKept } = drained('cordon quota');
+  world.api.claims.get(`data-${name}`).spec.volumeName = 'disk-1';
+  trial.beginChanges();
+  trial.run(15);
+  expect(isKept()).toBe(true);
+});
+
+it('a label that other Pods repel halts the roll, and costs no member', () => {
+  const trial = new Trial(['movable']);
+  const { world } = trial;
+  world.chooseNode = () => undefined;
+  world.schedulerMessage = () =>
+    "Unschedulable: 0/3 nodes are available: 3 node(s) didn't satisfy existing pods anti-affinity rules.";
+  edit(world, { pod: { labels: { tier: 'db' } } });
+  trial.run(15);
+  expect(findCondition(world.api.cluster.status.conditions, 'Progressing').reason).toBe(
+    'RollHalted',
+  );
+});

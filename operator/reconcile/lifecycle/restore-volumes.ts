@@ -13,7 +13,7 @@ import { type Action, normal } from '../../model/action.ts';
 import { buildClaim } from '../../specs/pvc.ts';
 import { agentEnd, restoredBy } from '../backups/report.ts';
 import type { Restoring } from '../backups/restore.ts';
-import { isOfCluster } from '../view/identity.ts';
+import { hasStaticVolume, isOfCluster } from '../view/identity.ts';
 import { type ClusterView, isJoining, isLeaving } from '../view/view.ts';
 
 export function buildStagedClaim({ context }: ClusterView, member: string): PersistentVolumeClaim {
@@ -94,9 +94,8 @@ function whyKept(
     pod?.status?.report?.includes(USED_VOLUME) ||
     cluster.status?.lastRestore?.message.startsWith(claimFailure(name, USED_VOLUME));
   if (isRefused) return USED_VOLUME;
-  const { volumeName } = claim.spec;
-  // A provisioner names a new, empty volume after the UID of its claim.
-  const wasEmpty = volumeName?.endsWith(uid) ?? claim.status?.phase !== 'Bound';
+  const isUnnamed = claim.spec.volumeName === undefined;
+  const wasEmpty = isUnnamed ? claim.status?.phase !== 'Bound' : !hasStaticVolume(claim);
   const isRestored = source !== undefined || annotations?.[ANNOTATION_RESTORED] !== undefined;
   if (wasEmpty || isRestored) return undefined;
   return 'its volume may hold earlier data; delete the claim if it does not';

@@ -4,6 +4,7 @@
 import type { Pod } from '../../api/kube-objects.ts';
 import { recordOf } from '../../api/pod-rules.ts';
 import type { ObservedNode } from '../../model/observed.ts';
+import { hasStaticVolume } from './identity.ts';
 import { nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
 import { admits, REQUIRED, recordsOf, selects } from './node-filters.ts';
 import { LABEL_ZONE, zoneOf } from './placement.ts';
@@ -26,15 +27,19 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
     ({ zone }) => votersIn(zone) <= votersIn(ownZone),
   );
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
-  if (view.observed.listedNodes === 'all') {
-    return equal.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
-  }
+  const isAllRead = view.observed.listedNodes === 'all';
+  const isNone = schedulerReportOf(pod).fitting === 0 || (isAllRead && equal.length === 0);
+  // A node that cannot be read may be gone, so the wait for it has to end.
+  if (isNone && nodeOf(view, member) !== undefined) return 'none';
+  if (isAllRead) return 'unknown';
   const isOneZone = new Set([ownZone, ...zones].filter(Boolean)).size <= 1;
   return isOneZone && fitsUnusedNode(view, member, pod) ? 'found' : 'unknown';
 }
 
 /** True with evidence that a new member would be scheduled at all, perhaps beside another voter. */
 export function hasAnyPlace(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  // Without a provisioner, nothing shows that a new member would get a volume.
+  if (member.claim !== undefined && hasStaticVolume(member.claim)) return false;
   const keys = separatingKeys(pod);
   const isApart = (node: NamedNode): boolean =>
     otherVoters(view, member).every((other) =>

@@ -108,3 +108,11 @@ export function isVouched(
 export function isOfCluster({ metadata }: PersistentVolumeClaim, context: ClusterContext): boolean {
   return metadata.labels?.[LABEL_CLUSTER_UID] === context.uid;
 }
+
+/**
+ * True if the claim is bound to a volume that existed before. A provisioner names a new, empty
+ * volume after the UID of its claim.
+ */
+export function hasStaticVolume({ metadata, spec }: PersistentVolumeClaim): boolean {
+  return spec.volumeName?.endsWith(metadata.uid ?? '') === false;
+}

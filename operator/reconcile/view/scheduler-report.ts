@@ -8,6 +8,7 @@ const TAINTED = /^node\(s\) had (?:untolerated )?taint/;
 const FULL = /^(?:Insufficient |Too many pods)/;
 const VOLUME =
   /volume node affinity conflict|PersistentVolume's node affinity|no available volume zone/;
+const REPELLED = /affinity rules|topology spread/;
 /** Some versions of Kubernetes examine only the node of a local volume. */
 const SKIPPED = /didn't satisfy plugin|filtered out by the prefilter/;
 
@@ -16,6 +17,8 @@ export interface SchedulerReport {
   readonly tainted: number;
   /** At most this many nodes lack room: a node counts once for each resource that it lacks. */
   readonly full: number;
+  /** Nodes that refuse the Pod because of other Pods. Its labels may be the cause. */
+  readonly repelled: number;
   /** Nodes that would take the Pod with a new volume; undefined if the message does not tell. */
   readonly fitting: number | undefined;
 }
@@ -34,6 +37,7 @@ export function schedulerReportOf({ status }: Pod): SchedulerReport {
     cordoned: count(CORDONED),
     tainted: count(TAINTED),
     full: count(FULL),
+    repelled: count(REPELLED),
     fitting: isComplete || count(VOLUME) > 0 ? count(VOLUME) : undefined,
   };
 }

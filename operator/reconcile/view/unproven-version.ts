@@ -37,12 +37,11 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
 /** True if the Pod is unschedulable for a reason that its former version would have met too. */
 function isKeptOutByNode(view: ClusterView, member: MemberView, pod: Pod): boolean {
   if (pod.status?.unschedulable !== true) return false;
-  const demands = demandsOf(pod);
-  if (
-    view.members.some((other) => other.isPodReady && other.pod && demandsOf(other.pod) === demands)
-  )
-    return true;
-  const { fitting, cordoned } = schedulerReportOf(pod);
+  const { fitting, cordoned, repelled } = schedulerReportOf(pod);
+  const proven = view.members.flatMap((other) =>
+    other.isPodReady && other.pod ? demandsOf(other.pod) : [],
+  );
+  if (repelled === 0 && proven.includes(demandsOf(pod))) return true;
   // A version that fits no node would fail in a new member too.
   if (fitting === 0) return false;
   const node = nodeOf(view, member);

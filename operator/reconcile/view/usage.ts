@@ -3,6 +3,7 @@
 import type { ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../api/limits.ts';
 import { parseQuantity } from '../../api/quantity.ts';
+import { parseTime } from '../../api/time.ts';
 import { hasNoSpaceAlarm, isAtQuota, weakVoters } from './fitness.ts';
 import { type GrowthStep, nextGrowth } from './growth-step.ts';
 import { FREE_ENOUGH_FRACTION } from './limits.ts';
@@ -62,8 +63,12 @@ export function capacityOf({ claim }: MemberView): number {
 export function doWritesNeedAbsentVoter(view: ClusterView): boolean {
   if (!hasNoSpaceAlarm(view)) return false;
   const { voters } = view.counts;
-  // With the absent voters replaced, the quorum would not depend on those that are short of space.
-  if (!isAtQuota(view)) return voters - weakVoters(view).length >= quorumOf(voters);
+  if (!isAtQuota(view)) {
+    // A shortage of disk space may end without the voter, by an expansion or a compaction.
+    const sinceMs = parseTime(view.cluster.status?.space?.fullSince) ?? view.nowMs;
+    const isLasting = view.nowMs - sinceMs >= view.spec.unhealthyAfterMs;
+    return isLasting && voters - weakVoters(view).length >= quorumOf(voters);
+  }
   // A larger quota needs a roll, and a roll needs every voter.
   const isRollDue = stayingVoters(view).some(
     (voter) => voter.isHealthy && hasOldQuota(view, voter),

@@ -25,7 +25,13 @@ it.each([
   ['persistentvolumeclaim "extra" not found.', {}],
 ])('the scheduler\'s "%s" counts %j', (text, counts) => {
   const status = { problem: `Unschedulable: 0/3 nodes are available: ${text}` };
-  expect(schedulerReportOf({ status })).toEqual({ cordoned: 0, tainted: 0, full: 0, ...counts });
+  expect(schedulerReportOf({ status })).toEqual({
+    cordoned: 0,
+    tainted: 0,
+    full: 0,
+    repelled: 0,
+    ...counts,
+  });
 });
 
 const term = (key, operator, ...values) => ({ matchExpressions: [{ key, operator, values }] });
