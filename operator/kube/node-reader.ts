@@ -1,8 +1,9 @@
 // Reads the Nodes that members run on, by name. There is no informer: a large Kubernetes cluster
 // has thousands of constantly changing Nodes, and the operator may lack permission to read them. In
-// that case it relies on the Pods alone. While a voter is down, it also lists one page of Nodes,
-// which shows whether a replacement would find a free one.
+// that case it relies on the Pods alone. While a voter is down, or a roll meets a tainted node, it
+// also lists one page of Nodes, which shows whether one is free.
 import { findCondition } from '../api/conditions.ts';
+import type { Pod } from '../api/kube-objects.ts';
 import type { ObservedNode, ObservedObjects } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
@@ -61,6 +62,7 @@ export class NodeReader {
     );
     const isPlaceSought =
       pods.some(({ status }) => status?.unschedulable) ||
+      (!isConverged && pods.some((pod) => hasNewTaint(pod, found))) ||
       [...found.values()].some(({ isReady }) => !isReady);
     const listed = isPlaceSought && found.size > 0 ? await this.#list(within) : {};
     const unreadNodes = [...names].filter((name) => !this.#known.has(name));
@@ -110,6 +112,12 @@ export class NodeReader {
     if (this.#known.size > NODES_KNOWN_MAX && oldest !== undefined) this.#known.delete(oldest);
     return node;
   }
+}
+
+/** True if the Pod's node has a taint whose key the Pod does not tolerate. */
+function hasNewTaint({ spec }: Pod, nodes: ReadonlyMap<string, ObservedNode>): boolean {
+  const { taints = [] } = nodes.get(spec.nodeName ?? '') ?? {};
+  return taints.some((taint) => !spec.tolerations?.some(({ key }) => key === taint['key']));
 }
 
 function decodePage(page: unknown): Nodes {

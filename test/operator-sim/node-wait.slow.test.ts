@@ -119,6 +119,8 @@ it('a taint does not hold back a larger quota until writes are refused', () => {
   const trial = new Trial(['movable', 'taint', 'quota']);
   const { space, etcd } = trial.world;
   trial.close('node0');
+  restart(trial.world);
+  trial.run(5);
   const before = space.quotaOf(etcd.leaderId);
   space.fill(etcd, 0.9);
   trial.run(10);
@@ -152,4 +154,14 @@ it('a label that other Pods repel halts the roll, and costs no member', () => {
   expect(findCondition(world.api.cluster.status.conditions, 'Progressing').reason).toBe(
     'RollHalted',
   );
+});
+
+it('an untried rule for spreading does not cost the member of a drained node', () => {
+  const rule = { maxSkew: 1, topologyKey: 'typo', whenUnsatisfiable: 'DoNotSchedule' };
+  const { trial, isKept } = drained('cordon', ({ world }) =>
+    edit(world, { pod: { topologySpreadConstraints: [rule] } }),
+  );
+  trial.addSpare(0);
+  trial.run(15);
+  expect(isKept()).toBe(true);
 });

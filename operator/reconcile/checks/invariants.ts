@@ -52,7 +52,7 @@ function assertVotersKept(view: ClusterView, actions: readonly Action[]): void {
   );
   assert(stopped.length <= 1, `${namesOf(stopped)} are stopped together`);
   assert(stopped.length === 0 || canStopVoter(view.counts), 'a restart loses the quorum');
-  for (const member of stopped) assertPasses(view, member, 'restartForSpace');
+  for (const member of stopped) assertPasses(view, member, 'restartLast');
 }
 
 function assertPasses(view: ClusterView, member: MemberView, intent: Intent): void {

@@ -9,6 +9,7 @@ import {
   reliableCount,
   weakVoters,
 } from '../view/fitness.ts';
+import { equalPlace } from '../view/free-place.ts';
 import { ownClosure } from '../view/member-node.ts';
 import { nodeWaitOf } from '../view/node-wait.ts';
 import { hasOldQuota, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
@@ -29,7 +30,7 @@ const RESTART: readonly Check[] = [
 /** The checks of each intent. The first that fails is the blocker. */
 const CHECKS: Readonly<Record<Intent, readonly Check[]>> = {
   restart: RESTART,
-  restartForSpace: RESTART,
+  restartLast: RESTART,
   remove: ['quorumLoss', 'weakQuorum'],
   // Deleting an EtcdMember is the way out of every wait, so it overrides the check for disk space.
   completeRemoval: ['quorumLoss'],
@@ -85,13 +86,16 @@ export function exemptionOf(
   return reason === 'RecoveringQuorum' ? 'recovery' : undefined;
 }
 
-/** True if the member's next Pod might not start, and refused writes do not justify that risk. */
+/** True if the member's next Pod might not start, and nothing justifies that risk. */
 function isHeldByNode(view: ClusterView, member: MemberView, intent: Intent): boolean {
   const closure = ownClosure(view, member);
   if (closure === undefined) return false;
-  if (intent !== 'restartForSpace') return true;
-  // Unlike a cordon, a taint may be permanent, so it never holds back a restart for more space.
-  if (closure === 'tainted') return !hasOldQuota(view, member) && !hasShortDisk(member);
+  if (intent !== 'restartLast') return true;
+  if (closure === 'tainted') {
+    // Unlike a cordon, a taint may be permanent, so only a certain harm holds the restart back.
+    if (hasOldQuota(view, member) || hasShortDisk(member)) return false;
+    return member.pod !== undefined && equalPlace(view, member, member.pod) === 'none';
+  }
   // NOSPACE lasts until no member runs with the old quota.
   const canStayDown = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;
   return !(canStayDown && isAtQuota(view) && hasOldQuota(view, member));

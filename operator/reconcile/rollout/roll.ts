@@ -66,7 +66,7 @@ export function roll(
 function stoppable(view: ClusterView, old: readonly MemberView[]): readonly MemberView[] {
   const free = old.filter((member) => preflight(view, member, 'restart') === undefined);
   if (free.length > 0) return free;
-  return old.filter((member) => preflight(view, member, 'restartForSpace') === undefined);
+  return old.filter((member) => preflight(view, member, 'restartLast') === undefined);
 }
 
 /** Reports that no outdated member can be stopped. Scaling continues, and may end the wait. */

@@ -18,6 +18,7 @@ import {
   SHRINK_ROOM_FRACTION,
   WAIT_REPORT_MS,
 } from '../view/limits.ts';
+import { ownClosure } from '../view/member-node.ts';
 import {
   hasFullVolume,
   hasOldConfig,
@@ -119,14 +120,17 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
 function isSteady(view: ClusterView): boolean {
   const { list, counts, members, orphans } = view;
   if (list === undefined || orphans.length > 0 || counts.healthy < counts.voters) return false;
-  // A roll that waits for a node or a window must not keep writes refused.
-  const isBehind = hasNoSpaceAlarm(view) ? hasOldQuota : hasOldPod;
+  // A roll that waits for a node, or for a window while writes are refused, holds back no increase.
+  const isBehind = (member: MemberView): boolean =>
+    hasNoSpaceAlarm(view) || ownClosure(view, member) !== undefined
+      ? hasOldQuota(view, member)
+      : hasOldPod(view, member);
   return members.every(
     (member) =>
       member.phase === 'Voter' &&
       member.isPodReady &&
       member.isCaughtUp &&
       member.object.metadata.deletionTimestamp === undefined &&
-      !isBehind(view, member),
+      !isBehind(member),
   );
 }

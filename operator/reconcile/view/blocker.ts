@@ -4,8 +4,8 @@
 /** The purpose for which a member would stop serving. */
 export type Intent =
   | 'restart'
-  /** The last resort of a roll: a restart on a closed node, if that may make space for writes. */
-  | 'restartForSpace'
+  /** A restart after all others of a roll, which some members on closed nodes may have. */
+  | 'restartLast'
   /** The choice of a member to leave in a scale-in. */
   | 'remove'
   /** The membership change for a member that is already leaving. */

@@ -23,12 +23,14 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   const votersIn = (zone: string | undefined): number =>
     zones.filter((each) => each !== undefined && each === zone).length;
   const ownZone = nodeOf(view, member)?.zone;
-  const equal = freeNodes(view, member, pod).filter(
-    ({ zone }) => votersIn(zone) <= votersIn(ownZone),
-  );
+  const free = freeNodes(view, member, pod);
+  const equal = free.filter(({ zone }) => votersIn(zone) <= votersIn(ownZone));
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
   const isAllRead = view.observed.listedNodes === 'all';
-  const isNone = schedulerReportOf(pod).fitting === 0 || (isAllRead && equal.length === 0);
+  // Voters on closed nodes may yet leave their zones, and their drains wait for this member.
+  const isPoolClosed = otherVoters(view, member).some((other) => ownClosure(view, other));
+  const possible = isPoolClosed ? free : equal;
+  const isNone = schedulerReportOf(pod).fitting === 0 || (isAllRead && possible.length === 0);
   // A node that cannot be read may be gone, so the wait for it has to end.
   if (isNone && nodeOf(view, member) !== undefined) return 'none';
   if (isAllRead) return 'unknown';
@@ -55,7 +57,7 @@ export function hasAnyPlace(view: ClusterView, member: MemberView, pod: Pod): bo
 }
 
 /** The topology keys of hard rules that keep members apart. The scheduler's counts ignore these. */
-function separatingKeys({ spec, metadata }: Pod): readonly string[] {
+export function separatingKeys({ spec, metadata }: Pod): readonly string[] {
   const terms = recordsOf(recordOf(spec.affinity?.['podAntiAffinity'])[REQUIRED]);
   const spreads = recordsOf(spec.topologySpreadConstraints).filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',

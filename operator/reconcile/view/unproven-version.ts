@@ -3,6 +3,7 @@
 import { canonicalJson } from '../../api/hash.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import { AGENT_CONTAINER, VOLUME_CONTAINER } from '../../api/names.ts';
+import { separatingKeys } from './free-place.ts';
 import { isNodeDeleted, nodeOf } from './member-node.ts';
 import { closureOf } from './node-filters.ts';
 import { podVersion } from './outcomes.ts';
@@ -38,14 +39,16 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
 function isKeptOutByNode(view: ClusterView, member: MemberView, pod: Pod): boolean {
   if (pod.status?.unschedulable !== true) return false;
   const { fitting, cordoned, repelled } = schedulerReportOf(pod);
-  const proven = view.members.flatMap((other) =>
-    other.isPodReady && other.pod ? demandsOf(other.pod) : [],
-  );
-  if (repelled === 0 && proven.includes(demandsOf(pod))) return true;
+  const proven = view.members.flatMap((other) => (other.isPodReady && other.pod) || []);
+  if (repelled === 0 && proven.map(demandsOf).includes(demandsOf(pod))) return true;
   // A version that fits no node would fail in a new member too.
   if (fitting === 0) return false;
+  if (isNodeDeleted(view, member)) return true;
+  // The scheduler has not tried a new rule for spreading, which it applies after the volume.
+  const provenKeys = proven.flatMap(separatingKeys);
+  if (separatingKeys(pod).some((key) => !provenKeys.includes(key))) return false;
   const node = nodeOf(view, member);
-  if (node === undefined) return isNodeDeleted(view, member) || cordoned > 0;
+  if (node === undefined) return cordoned > 0;
   // The former version may have tolerated a taint that this one does not.
   const tolerations = view.members.flatMap((each) => each.pod?.spec.tolerations ?? []);
   return !node.isReady || closureOf(node, tolerations) !== undefined;

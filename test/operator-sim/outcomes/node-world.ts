@@ -123,7 +123,7 @@ export class NodeWorld extends World {
     ];
     const isSought =
       pods.some(({ status }) => status?.unschedulable) ||
-      own.some((name) => nodes.get(name)?.isReady === false);
+      own.some((name) => nodes.get(name)?.isReady === false || this.tainted.has(name));
     const listedNodes = isSought ? (this.hasManyNodes ? 'some' : 'all') : undefined;
     const read = [...nodes].filter(
       ([name, { isCordoned }]) => own.includes(name) || (listedNodes === 'all' && !isCordoned),

@@ -76,3 +76,16 @@ it.each([
     true,
   ]);
 });
+
+it.each([
+  [[], 'all'],
+  [[{ key: 'dedicated', operator: 'Exists' }], undefined],
+])('on a tainted node with the tolerations %j, lists %s Nodes', async (tolerations, listed) => {
+  const node = {
+    spec: { taints: [{ key: 'dedicated', effect: 'NoSchedule' }] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  };
+  const reader = readerOf((name) => (name === '' ? { items } : node));
+  const objects = objectsOf([{ spec: { nodeName: 'a', tolerations }, status: { ready: true } }]);
+  expect((await reader.observe(objects, signal)).listedNodes).toBe(listed);
+});
