@@ -128,19 +128,22 @@ it('a taint does not hold back a larger quota until writes are refused', () => {
 });
 
 it('a brief shortage of disk space does not cost the drained member', () => {
-  const { trial, world, isKept } = drained('cordon');
+  const { trial, world, isKept } = drained('cordon quota');
+  world.intercept = () => undefined;
   trial.run(10);
   world.short.add(world.podsOn('node2')[0].metadata.name);
   trial.run(3);
   expect([world.takesWrites(), isKept()]).toEqual([false, true]);
 });
 
-it('refused writes do not cost a member whose successor may get no volume', () => {
+it('refused writes end the wait later if a successor may get no volume', () => {
   const { trial, world, name, isKept } = drained('cordon quota');
   world.api.claims.get(`data-${name}`).spec.volumeName = 'disk-1';
   trial.beginChanges();
-  trial.run(15);
+  trial.run(25);
   expect(isKept()).toBe(true);
+  trial.run(10);
+  expect(world.takesWrites()).toBe(true);
 });
 
 it('a label that other Pods repel halts the roll, and costs no member', () => {
@@ -164,4 +167,26 @@ it('an untried rule for spreading does not cost the member of a drained node', (
   trial.addSpare(0);
   trial.run(15);
   expect(isKept()).toBe(true);
+});
+
+it("a standing taint on another voter's node does not cost the spread over zones", () => {
+  const { trial, isKept } = drained('cordon other-zone', ({ world }) => world.tainted.add('node2'));
+  trial.addSpare(0);
+  trial.run(45);
+  expect(isKept()).toBe(true);
+});
+
+it('a roll leaves a tainted node for one that only the new spec selects', () => {
+  const trial = new Trial(['movable', 'taint']);
+  const select = (...values) => {
+    const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values }] }];
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+    edit(trial.world, { pod: { affinity: { nodeAffinity } } });
+    trial.run(5);
+  };
+  select(...trial.oldNodes);
+  trial.addSpare(0);
+  trial.close('node0');
+  select('spare0', 'node1', 'node2');
+  expect([trial.isSettled(), trial.world.podsOn('node0')]).toEqual([true, []]);
 });

@@ -1,5 +1,7 @@
 // The one place that decides whether a voter may stop serving. Exemptions are named here too, and
 // invariants.ts asserts that no plan stops a voter in any other way.
+
+import { buildPod } from '../../specs/pod.ts';
 import type { Blocker, Check, Intent } from '../view/blocker.ts';
 import {
   awayVoters,
@@ -94,7 +96,8 @@ function isHeldByNode(view: ClusterView, member: MemberView, intent: Intent): bo
   if (closure === 'tainted') {
     // Unlike a cordon, a taint may be permanent, so only a certain harm holds the restart back.
     if (hasOldQuota(view, member) || hasShortDisk(member)) return false;
-    return member.pod !== undefined && equalPlace(view, member, member.pod) === 'none';
+    const next = buildPod(view.context, { place: member.place, role: 'none', initialCluster: {} });
+    return equalPlace(view, member, next) === 'none';
   }
   // NOSPACE lasts until no member runs with the old quota.
   const canStayDown = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;

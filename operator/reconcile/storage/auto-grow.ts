@@ -29,6 +29,7 @@ import {
 import type { Latches, Step } from '../view/step.ts';
 import { capacityOf, growthDue, nearlyFull, quotaWanted, usageOf } from '../view/usage.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+import { whyWindowClosed } from '../view/window.ts';
 import { refusedGrowth } from './volume-expansion.ts';
 
 export function growStorage(view: ClusterView): Step | undefined {
@@ -122,7 +123,7 @@ function isSteady(view: ClusterView): boolean {
   if (list === undefined || orphans.length > 0 || counts.healthy < counts.voters) return false;
   // A roll that waits for a node, or for a window while writes are refused, holds back no increase.
   const isBehind = (member: MemberView): boolean =>
-    hasNoSpaceAlarm(view) || ownClosure(view, member) !== undefined
+    hasNoSpaceAlarm(view) || (ownClosure(view, member) && whyWindowClosed(view) === undefined)
       ? hasOldQuota(view, member)
       : hasOldPod(view, member);
   return members.every(

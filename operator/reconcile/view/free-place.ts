@@ -4,7 +4,6 @@
 import type { Pod } from '../../api/kube-objects.ts';
 import { recordOf } from '../../api/pod-rules.ts';
 import type { ObservedNode } from '../../model/observed.ts';
-import { hasStaticVolume } from './identity.ts';
 import { nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
 import { admits, REQUIRED, recordsOf, selects } from './node-filters.ts';
 import { LABEL_ZONE, zoneOf } from './placement.ts';
@@ -26,22 +25,18 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   const free = freeNodes(view, member, pod);
   const equal = free.filter(({ zone }) => votersIn(zone) <= votersIn(ownZone));
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
-  const isAllRead = view.observed.listedNodes === 'all';
-  // Voters on closed nodes may yet leave their zones, and their drains wait for this member.
-  const isPoolClosed = otherVoters(view, member).some((other) => ownClosure(view, other));
-  const possible = isPoolClosed ? free : equal;
-  const isNone = schedulerReportOf(pod).fitting === 0 || (isAllRead && possible.length === 0);
-  // A node that cannot be read may be gone, so the wait for it has to end.
-  if (isNone && nodeOf(view, member) !== undefined) return 'none';
-  if (isAllRead) return 'unknown';
+  if (view.observed.listedNodes === 'all') {
+    // The voters of a closed pool may yet leave their zones, and their drains wait for this member.
+    const isPoolClosed = otherVoters(view, member).every((other) => ownClosure(view, other));
+    const possible = isPoolClosed ? free : equal;
+    return possible.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
+  }
   const isOneZone = new Set([ownZone, ...zones].filter(Boolean)).size <= 1;
   return isOneZone && fitsUnusedNode(view, member, pod) ? 'found' : 'unknown';
 }
 
 /** True with evidence that a new member would be scheduled at all, perhaps beside another voter. */
 export function hasAnyPlace(view: ClusterView, member: MemberView, pod: Pod): boolean {
-  // Without a provisioner, nothing shows that a new member would get a volume.
-  if (member.claim !== undefined && hasStaticVolume(member.claim)) return false;
   const keys = separatingKeys(pod);
   const isApart = (node: NamedNode): boolean =>
     otherVoters(view, member).every((other) =>

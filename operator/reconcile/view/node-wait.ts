@@ -14,6 +14,7 @@ import { findCondition } from '../../api/conditions.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import { parseTime } from '../../api/time.ts';
 import { equalPlace, freeNodes, hasAnyPlace, type Place } from './free-place.ts';
+import { hasStaticVolume } from './identity.ts';
 import { CLOSED_NODE_WAIT_FACTOR, LAST_NODE_WAIT_FACTOR } from './limits.ts';
 import { isNodeDeleted, nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
 import { admits } from './node-filters.ts';
@@ -56,8 +57,8 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
   const absence = absenceOf(view, member, pod);
   if (absence === undefined) return undefined;
   const { state, waitFactor } = absence;
-  const isUrgent = doWritesNeedAbsentVoter(view) && hasAnyPlace(view, member, pod);
-  const place = isUrgent ? 'found' : absence.place;
+  const place =
+    absence.place === 'found' ? 'found' : (urgentPlace(view, member, pod) ?? absence.place);
   if (place === 'found' && object.status?.timerPausedAt === undefined) return undefined;
   const node = nodeNameOf(member);
   return {
@@ -65,6 +66,13 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
     place,
     untilMs: endOfWaitMs(view, member, place, waitFactor),
   };
+}
+
+/** While refused writes need the voter, any node will do. */
+function urgentPlace(view: ClusterView, member: MemberView, pod: Pod): Place | undefined {
+  if (!doWritesNeedAbsentVoter(view) || !hasAnyPlace(view, member, pod)) return undefined;
+  // Without a provisioner, nothing shows that a new member would get a volume.
+  return member.claim !== undefined && hasStaticVolume(member.claim) ? 'unknown' : 'found';
 }
 
 function endOfWaitMs(
@@ -87,7 +95,7 @@ function endOfWaitMs(
   const doubtMs =
     stranded?.status === 'Unknown' ? parseTime(stranded.lastTransitionTime) : undefined;
   return Math.max(
-    downMs + CLOSED_NODE_WAIT_FACTOR * unhealthyAfterMs,
+    downMs + Math.min(waitFactor, CLOSED_NODE_WAIT_FACTOR) * unhealthyAfterMs,
     (doubtMs ?? view.nowMs) + unhealthyAfterMs,
   );
 }

@@ -66,7 +66,8 @@ export function doWritesNeedAbsentVoter(view: ClusterView): boolean {
   if (!isAtQuota(view)) {
     // A shortage of disk space may end without the voter, by an expansion or a compaction.
     const sinceMs = parseTime(view.cluster.status?.space?.fullSince) ?? view.nowMs;
-    const isLasting = view.nowMs - sinceMs >= view.spec.unhealthyAfterMs;
+    const hasRemedy = view.spec.storage.autoGrow !== undefined || view.spec.noSpaceRemedy;
+    const isLasting = !hasRemedy || view.nowMs - sinceMs >= view.spec.unhealthyAfterMs;
     return isLasting && voters - weakVoters(view).length >= quorumOf(voters);
   }
   // A larger quota needs a roll, and a roll needs every voter.
