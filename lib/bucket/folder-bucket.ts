@@ -3,8 +3,8 @@
 // Empty files therefore count as missing: their writer has crashed or is still running.
 
 import { randomUUID } from 'node:crypto';
-import { createReadStream, type Dirent } from 'node:fs';
-import { open, readdir, rm, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { open, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { makeDirectories, move, remove } from '../process/durable-files.ts';
@@ -17,6 +17,7 @@ import {
   taken,
 } from './bucket.ts';
 import { checkedBytes } from './checked-bytes.ts';
+import { entriesOf, sortedFiles } from './folder-names.ts';
 import { PART_IDLE_MS_MAX } from './limits.ts';
 
 /** Only its owner and their group may read: backups hold every key. */
@@ -66,19 +67,7 @@ export class FolderBucket implements Bucket {
   }
 
   async *list(prefix: string): AsyncGenerator<StoredFile> {
-    // Read only the prefix's folder: the rest of an archive may have a hundred thousand files.
-    const top = join(this.#directory, dirname(`${prefix}-`));
-    const found = await readdir(top, { recursive: true, withFileTypes: true }).catch(
-      (error: unknown): Dirent[] => {
-        if (codeOf(error) === 'ENOENT') return [];
-        throw error;
-      },
-    );
-    const names = found
-      .filter((entry) => entry.isFile() && !entry.name.startsWith('.'))
-      .map((entry) => join(entry.parentPath, entry.name).slice(join(this.#directory, '/').length))
-      .filter((name) => name.startsWith(prefix));
-    for (const name of names.sort()) {
+    for await (const name of sortedFiles(this.#directory, prefix)) {
       const file = await this.find(name);
       if (file !== undefined) yield file;
     }
@@ -90,9 +79,10 @@ export class FolderBucket implements Bucket {
 
   async sweep(folder: string): Promise<void> {
     const top = join(this.#directory, folder);
-    for (const entry of await readdir(top, { recursive: true, withFileTypes: true })) {
+    for await (const entry of await entriesOf(top)) {
+      if (entry.isDirectory()) await this.sweep(join(folder, entry.name));
       if (!entry.isFile() || !PART.test(entry.name)) continue;
-      const path = join(entry.parentPath, entry.name);
+      const path = join(top, entry.name);
       const changedMs = (await stat(path).catch(() => undefined))?.mtimeMs ?? Date.now();
       if (Date.now() - changedMs > PART_IDLE_MS_MAX) await rm(path, { force: true });
     }

@@ -28,6 +28,11 @@ export const S3_RETRY_MS = 200;
 /** A temporary file that has not grown for a day has been abandoned. */
 export const PART_IDLE_MS_MAX = 86_400_000;
 
+/** Entries of a directory that one call of the thread pool reads. */
+export const FOLDER_READ_ENTRIES = 256;
+/** Names that are sorted in one turn of the event loop, which takes about 3 ms. */
+export const FOLDER_SORT_NAMES = 2048;
+
 /** Azure allows 50,000 blocks, so this serves files of 195 GiB. */
 export const AZURE_BLOCK_BYTES = 4_194_304;
 /** The SDK's backoff then ends after about five seconds; its default would take two minutes. */

@@ -26,6 +26,7 @@ import {
 } from './bucket.ts';
 import { checkedBytes, ownMark } from './checked-bytes.ts';
 import { PART_BYTES_MIN, PARTS_AT_ONCE, PARTS_MAX, SMALL_PART_BYTES } from './limits.ts';
+import { detached } from './packed-names.ts';
 import { openClient } from './s3-client.ts';
 import { resumable } from './s3-download.ts';
 import { explained, is, isDenied } from './s3-error.ts';
@@ -129,7 +130,7 @@ export class S3Bucket implements Bucket {
           `S3 ListObjectsV2 of ${this.#text}/${prefix} is truncated and does not advance`,
         );
       }
-      seen.add(next);
+      seen.add(detached(next));
       start = token === '' ? { StartAfter: next } : { ContinuationToken: token };
     }
   }

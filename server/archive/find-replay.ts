@@ -1,7 +1,7 @@
 // Plans a restore: the base to start from, the contiguous segments after it, and whether they reach
 // the target. Pure; the caller reads the names and records.
 import { ArchiveError } from './archive-error.ts';
-import type { ChainListing, SegmentName } from './names.ts';
+import type { ChainListing, SegmentSpan } from './names.ts';
 import type { Base, Head } from './records.ts';
 
 /** The point to restore to. */
@@ -22,7 +22,7 @@ export interface FoundBase {
 
 /** Contiguous segments. */
 export interface SegmentRun {
-  readonly segments: readonly SegmentName[];
+  readonly segments: readonly SegmentSpan[];
   /** Entries missing between the last segment and later ones. */
   readonly gap: { readonly from: number; readonly to: number } | undefined;
 }
@@ -52,14 +52,14 @@ export function segmentsAfter(chain: ChainListing, index: number): SegmentRun {
   const segments = [...chain.segments].sort(
     (a, b) => a.firstIndex - b.firstIndex || b.last.index - a.last.index,
   );
-  const run: SegmentName[] = [];
+  const run: SegmentSpan[] = [];
   let reached = index;
   let next = 0;
   /** A stack of segments that start at or before the next needed entry. */
-  const begun: SegmentName[] = [];
+  const begun: SegmentSpan[] = [];
   for (;;) {
     for (; (segments[next]?.firstIndex ?? Number.POSITIVE_INFINITY) <= reached + 1; next++) {
-      begun.push(segments[next] as SegmentName);
+      begun.push(segments[next] as SegmentSpan);
     }
     while ((begun.at(-1)?.last.index ?? Number.POSITIVE_INFINITY) <= reached) begun.pop();
     const segment = begun.at(-1);

@@ -2,6 +2,7 @@
 // verification it uses only names and records; with it, damaged files count as missing.
 
 import { type FoundBase, gapText, runFrom } from './find-replay.ts';
+import { withoutSegments } from './listing.ts';
 import { type ChainListing, snapshotName } from './names.ts';
 import { findNeededKeys, type NeededKey } from './needed-keys.ts';
 import { type ArchiveContents, liveChain, readArchive, readBases } from './read-archive.ts';
@@ -82,10 +83,7 @@ function without(bases: readonly FoundBase[], names: ReadonlySet<string>): Found
   return bases
     .filter(({ name }) => !names.has(name))
     .map((found) => {
-      const chain = chains.get(found.chain) ?? {
-        ...found.chain,
-        segments: found.chain.segments.filter(({ name }) => !names.has(name)),
-      };
+      const chain = chains.get(found.chain) ?? withoutSegments(found.chain, names);
       chains.set(found.chain, chain);
       return { ...found, chain };
     });

@@ -73,11 +73,15 @@ export const CHAIN_ENDS_MAX = 32;
 export const RETENTION_CHECK_MS: number = 10 * 60 * 1000;
 
 /**
- * Maximum files to list in an archive that is never pruned. Their names take about 200 MB, and
- * cover two months of writes at the default interval.
+ * Maximum files to list in an archive that is never pruned. That is a thousand requests for each
+ * survey, and two months of writes at the default interval.
  */
 export const SURVEY_FILES_MAX = 1_000_000;
-export const SURVEYED_FILE_BYTES = 200;
+/** The most memory that a listed file takes: an encrypted segment, in a folder. */
+export const SURVEYED_FILE_BYTES = 40;
+
+/** Segments that are folded together. Packing or unpacking them takes about a millisecond. */
+export const SPAN_FILES_MAX = 512;
 
 /** Time ranges that the metrics show, the newest ones: each is two series. */
 export const RANGES_MAX = 16;

@@ -4,17 +4,20 @@ import { isAgeError } from '../../lib/age/age-error.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError, SegmentError } from './archive-error.ts';
 import { isFailure, readBytes } from './bucket-bytes.ts';
-import { type LogPosition, type SegmentName, segmentEndOf } from './names.ts';
+import { filesOf } from './listing.ts';
+import { type LogPosition, type SegmentName, type SegmentSpan, segmentEndOf } from './names.ts';
 import { readSegment, type SegmentContents } from './segment.ts';
 
 /** Yields the entries of each segment that were not read yet. Throws SegmentError. */
 export async function* readLog(
   bucket: Bucket,
-  segments: readonly SegmentName[],
+  segments: readonly SegmentSpan[],
   after: LogPosition,
 ): AsyncGenerator<SegmentContents & { readonly name: string }> {
   let reached = after;
-  for (const name of segments) {
+  for (const name of filesOf(segments)) {
+    // A store that lists out of order can hide a base inside a span.
+    if (name.last.index <= reached.index) continue;
     const contents = await fetchSegment(bucket, name);
     const count = countRead(contents, name, reached);
     reached = name.last;

@@ -39,6 +39,12 @@ export interface SegmentName {
   readonly last: LogPosition;
 }
 
+/** One segment, or consecutive ones under the name of the first. See listing.ts. */
+export interface SegmentSpan extends SegmentName {
+  /** The names of all, compressed. */
+  readonly packed?: Uint8Array;
+}
+
 /** A parsed base name. */
 export interface BaseName {
   /** The name of the record. The snapshot is next to it. */
@@ -53,7 +59,7 @@ export interface ChainListing {
   /** When it began. */
   readonly chain: string;
   readonly bases: readonly BaseName[];
-  readonly segments: readonly SegmentName[];
+  readonly segments: readonly SegmentSpan[];
   /** Snapshots without a record: their writer has not finished, or never will. */
   readonly orphans?: readonly BaseName[];
 }
@@ -174,35 +180,55 @@ export function snapshotName(base: string): string {
 
 interface GrowingListing extends ChainListing {
   readonly bases: BaseName[];
-  readonly segments: SegmentName[];
+  readonly segments: SegmentSpan[];
   readonly orphans: BaseName[];
 }
 
 /** The chains among all names of an archive, in the order of their names. Others are left out. */
 export function listChains(names: readonly string[]): ChainListing[] {
-  const chains = new Map<string, GrowingListing>();
-  for (const name of [...names].sort()) {
+  const sorter = new ChainSorter();
+  for (const name of names) sorter.add(name);
+  return sorter.finish();
+}
+
+/** Assigns names to their chains. They may come in any order. */
+export class ChainSorter {
+  readonly #chains: Map<string, GrowingListing> = new Map();
+
+  /** With `span`, the name is that of the span's first segment. */
+  add(name: string, span?: Pick<SegmentSpan, 'last' | 'packed'>): void {
     const [, cluster = '', chain = '', file = ''] = CHAIN.exec(name) ?? [];
     const base = parseBase(name, file);
     const segment = parseSegment(name, file);
-    if (base === undefined && segment === undefined) continue;
+    if (base === undefined && segment === undefined) return;
     const path = `${cluster}/${chain}`;
-    const listing = chains.get(path) ?? { cluster, chain, bases: [], segments: [], orphans: [] };
-    chains.set(path, listing);
-    if (base !== undefined) addBase(listing, base);
-    if (segment !== undefined) listing.segments.push(segment);
+    const known = this.#chains.get(path);
+    const listing = known ?? { cluster, chain, bases: [], segments: [], orphans: [] };
+    this.#chains.set(path, listing);
+    if (base !== undefined) (name.endsWith('.json') ? listing.bases : listing.orphans).push(base);
+    if (segment !== undefined) listing.segments.push({ ...segment, ...span });
   }
-  return [...chains.values()].sort((a, b) => (a.chain < b.chain ? -1 : 1));
+
+  finish(): ChainListing[] {
+    const chains = [...this.#chains.values()].map((listing) => {
+      const { bases, segments, orphans } = listing;
+      for (const files of [bases, segments, orphans]) {
+        files.sort((a, b) => (a.name < b.name ? -1 : 1));
+      }
+      const recorded = new Set(bases.map(({ name }) => snapshotName(name)));
+      return { ...listing, orphans: orphans.filter(({ name }) => !recorded.has(name)) };
+    });
+    return chains.sort((a, b) => (a.chain < b.chain ? -1 : 1));
+  }
 }
 
-/** A record sorts right after its snapshot. */
-function addBase({ bases, orphans }: GrowingListing, base: BaseName): void {
-  if (!base.name.endsWith('.json')) {
-    orphans.push(base);
-    return;
-  }
-  if (orphans.at(-1)?.name === snapshotName(base.name)) orphans.pop();
-  bases.push(base);
+/** Undefined if the name is not a segment's. */
+export function segmentOf(name: string): SegmentName | undefined {
+  return parseSegment(name, CHAIN.exec(name)?.[3] ?? '');
+}
+
+export function isSnapshotName(name: string): boolean {
+  return /\.db(?:\.gz)?(?:\.age)?$/.test(name);
 }
 
 function parseBase(name: string, file: string): BaseName | undefined {

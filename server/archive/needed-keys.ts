@@ -45,10 +45,14 @@ function* neededFiles(
     for (const [j, { name }] of bases.entries())
       yield [snapshotName(name), bases[j + 1]?.base.timeMs ?? endMs];
     const startIndex = bases[0]?.base.at.index ?? 0;
+    let next = 0;
     // Not only those of the run: a restore from a later base may choose others that overlap.
     for (const { name, last } of bases[0]?.chain.segments ?? []) {
       if (last.index <= startIndex || last.index > run.reached) continue;
-      yield [name, bases.find(({ base }) => base.at.index >= last.index)?.base.timeMs ?? endMs];
+      // The first base that includes it. Ends ascend, except where segments overlap.
+      while ((bases[next - 1]?.base.at.index ?? -1) >= last.index) next--;
+      while ((bases[next]?.base.at.index ?? Infinity) < last.index) next++;
+      yield [name, bases[next]?.base.timeMs ?? endMs];
     }
   }
 }

@@ -8,15 +8,14 @@ import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { formatId } from '../cluster/member.ts';
 import { SegmentError } from './archive-error.ts';
 import type { ChainBases } from './base-keeper.ts';
-import { namesOf } from './bucket-bytes.ts';
 import { CHAIN_ENDS_MAX, UNDATED_RANGES_MAX } from './limits.ts';
+import { filesOf, readChains } from './listing.ts';
 import { fetchSegment } from './log-reader.ts';
 import {
   chainName,
   chainPath,
   chainTimeMs,
   headNumber,
-  listChains,
   type SegmentName,
   segmentEndOf,
   type Writer,
@@ -161,8 +160,9 @@ async function isOwn(head: Head, order: TakeOver): Promise<boolean> {
   // directly, and listing the whole chain would delay the first round by seconds.
   const next = isFork ? undefined : head.last.index + 1;
   const path = chainPath(formatId(writer.clusterId), head.chain, next);
-  const [listed] = listChains(await namesOf(bucket, path));
-  for (const name of listed?.segments ?? []) {
+  const [listed] = await readChains(bucket, path);
+  const later = listed?.segments.filter(({ last }) => last.index > head.last.index) ?? [];
+  for (const name of filesOf(later)) {
     if (name.last.index <= head.last.index) continue;
     const crc = segmentEndOf(name.name)?.crc ?? (await lastCrc(bucket, name));
     if (crc === undefined || !(await recent.has({ ...name.last, crc }))) return false;

@@ -6,14 +6,8 @@ import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { formatId } from '../cluster/member.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
-import {
-  type BaseName,
-  type ChainListing,
-  chainPath,
-  listChains,
-  pendingPath,
-  type Writer,
-} from './names.ts';
+import { readChains } from './listing.ts';
+import { type BaseName, type ChainListing, chainPath, pendingPath, type Writer } from './names.ts';
 import { decodeBase, decodeHead, type Head } from './records.ts';
 
 export interface Pending {
@@ -39,7 +33,7 @@ export async function findFirstBase(
   chain: string,
   lastIndex: number,
 ): Promise<{ readonly name: string; readonly timeMs: number } | undefined> {
-  const [listed] = listChains(await namesOf(bucket, chainPath(formatId(writer.clusterId), chain)));
+  const [listed] = await readChains(bucket, chainPath(formatId(writer.clusterId), chain));
   const name = listed?.bases.findLast((base) => leadsTo(listed, base, lastIndex))?.name;
   if (name === undefined) return undefined;
   const base = await unlessLost(async () => decodeBase(await readBytes(bucket, name), name));

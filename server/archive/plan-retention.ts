@@ -1,7 +1,11 @@
 // Selects expired files: in each chain, everything before the newest base that is past retention,
 // and whole inactive chains once they are past it. The retention period and the end always remain
 // restorable. Pure.
-import { type ChainListing, type LogPosition, snapshotName } from './names.ts';
+import { filesOf } from './listing.ts';
+import { type ChainListing, type LogPosition, type SegmentSpan, snapshotName } from './names.ts';
+
+/** The name of a base's file, or segments. */
+export type Expired = string | SegmentSpan;
 
 export interface ChainRoles {
   /** The chain of the head. */
@@ -11,16 +15,16 @@ export interface ChainRoles {
 }
 
 /**
- * Returns the names to delete, ordered so that the archive stays consistent after each deletion.
+ * Returns the files to delete, ordered so that the archive stays consistent after each deletion.
  * `timesMs` lists the trusted bases. Without `roles`, every chain that could be the head's is
  * treated as live.
  */
-export function expiredNames(
+export function expiredFiles(
   chains: readonly ChainListing[],
   timesMs: ReadonlyMap<string, number>,
   oldestMs: number,
   roles?: ChainRoles,
-): readonly string[] {
+): readonly Expired[] {
   const isOld = ({ name }: { readonly name: string }): boolean =>
     (timesMs.get(name) ?? Number.POSITIVE_INFINITY) <= oldestMs;
   const live = roles ? chains.filter(({ chain }) => chain === roles.live) : maybeLive(chains);
@@ -29,18 +33,26 @@ export function expiredNames(
     const hasEnded = (roles?.endsMs?.get(chain.chain) ?? Number.POSITIVE_INFINITY) <= oldestMs;
     const hasYoungBase = chain.bases.some((base) => timesMs.has(base.name) && !isOld(base));
     if (!live.includes(chain) && !hasYoungBase && (isReplaced || hasEnded)) {
-      return [...namesUpTo(chain, Number.POSITIVE_INFINITY), ...orphansBefore(chain)];
+      return [...filesUpTo(chain, Number.POSITIVE_INFINITY), ...orphansBefore(chain)];
     }
     // Up to the first young base: after a clock was set back, an old one may follow it.
     const known = chain.bases.filter(({ name }) => timesMs.has(name));
     const youngAt = known.findIndex((base) => !isOld(base));
     const kept = (youngAt < 0 ? known : known.slice(0, youngAt)).at(-1);
     return [
-      ...namesUpTo(chain, kept?.at.index ?? 0),
+      ...filesUpTo(chain, kept?.at.index ?? 0),
       // A later one may still be waiting for its record.
       ...orphansBefore(chain, known.at(-1)?.at.index ?? 0),
     ];
   });
+}
+
+/** Unfolds one span at a time: a shorter retention can make a month expire at once. */
+export function* expiredNames(expired: readonly Expired[]): Generator<string> {
+  for (const each of expired) {
+    if (typeof each === 'string') yield each;
+    else for (const { name } of filesOf([each])) yield name;
+  }
 }
 
 /** The candidates for the live chain: the last by name, and the furthest in the log. */
@@ -59,12 +71,12 @@ function compare(a: LogPosition, b: LogPosition): number {
 }
 
 /** Bases before `index`, and segments that end there at the latest. */
-function namesUpTo({ bases, segments }: ChainListing, index: number): string[] {
+function filesUpTo({ bases, segments }: ChainListing, index: number): Expired[] {
   const old = bases.filter(({ at }) => at.index < index);
   return [
     // Without its record a base does not count.
     ...old.flatMap(({ name }) => [name, snapshotName(name)]),
-    ...segments.filter(({ last }) => last.index <= index).map(({ name }) => name),
+    ...segments.filter(({ last }) => last.index <= index),
   ];
 }
 

@@ -3,6 +3,7 @@ import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
 import type { FoundBase } from './find-replay.ts';
+import { readChains } from './listing.ts';
 import { type ChainListing, clusterOfHead, listChains } from './names.ts';
 import { followStray, readHead } from './read-head.ts';
 import { decodeBase, type Head } from './records.ts';
@@ -23,7 +24,7 @@ export async function readArchive(bucket: Bucket): Promise<ArchiveContents> {
   if (cluster === undefined) return { chains: [], head: undefined };
   // The head is written after its segments, so it is read before them.
   const { head, damage } = await readHead(bucket, cluster);
-  const chains = listChains(await namesOf(bucket, ''));
+  const chains = await readChains(bucket, '');
   const clusters = [...new Set([cluster, ...chains.map((chain) => chain.cluster)])];
   if (clusters.length > 1) {
     throw new ArchiveError(

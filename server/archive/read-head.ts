@@ -2,15 +2,16 @@
 // counter that a returning or deposed leader could continue, so their contents must be compared.
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
-import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
+import { isFailure, readBytes } from './bucket-bytes.ts';
 import { isCommand, isMarked } from './entry-mark.ts';
 import { OLD_HEADS_MAX } from './limits.ts';
+import { filesOf, holds } from './listing.ts';
 import { fetchSegment, lastTimeMs } from './log-reader.ts';
 import { type ChainListing, clusterOfHead, headsPath, type SegmentName } from './names.ts';
 import { decodeHead, type Head, hasEpoch } from './records.ts';
 
 export interface Heads {
-  /** The names of all, ascending. */
+  /** The names of the newest, ascending. */
   readonly heads: string[];
   readonly head: Head | undefined;
   /** Set if the newest head exists but cannot be decoded. */
@@ -20,8 +21,7 @@ export interface Heads {
 /** Throws ArchiveFormatError. */
 export async function readHead(bucket: Bucket, cluster: string): Promise<Heads> {
   for (let failed: string | undefined; ; ) {
-    const names = await namesOf(bucket, headsPath(cluster));
-    const heads = names.filter((name) => clusterOfHead(name) !== undefined);
+    const heads = await newestHeads(bucket, cluster);
     const newest = heads.at(-1);
     if (newest === undefined) return { heads, head: undefined };
     try {
@@ -34,6 +34,26 @@ export async function readHead(bucket: Bucket, cluster: string): Promise<Heads> 
       if (newest === failed || (await bucket.find(newest)) !== undefined) throw error;
       failed = newest;
     }
+  }
+}
+
+/** Without the permission to delete, every round leaves a head. */
+async function newestHeads(bucket: Bucket, cluster: string): Promise<string[]> {
+  const heads: string[] = [];
+  for await (const name of headNames(bucket, cluster)) {
+    if (heads.push(name) > OLD_HEADS_MAX) heads.shift();
+  }
+  return heads;
+}
+
+/** Ascending. With `before`, only the heads that sort before that name. */
+export async function* headNames(
+  bucket: Bucket,
+  cluster: string,
+  before?: string,
+): AsyncGenerator<string> {
+  for await (const { name } of bucket.list(headsPath(cluster))) {
+    if (clusterOfHead(name) !== undefined && (before === undefined || name < before)) yield name;
   }
 }
 
@@ -86,7 +106,8 @@ export async function followStray(
 
 async function hasEntryOf(bucket: Bucket, head: Head, chain: ChainListing): Promise<boolean> {
   const { index } = head.last;
-  const name = chain.segments.find((each) => each.firstIndex <= index && index <= each.last.index);
+  const spans = chain.segments.filter((span) => holds(span, index));
+  const name = [...filesOf(spans)].find((file) => holds(file, index));
   if (name === undefined) return false;
   const entry = (await fetchSegment(bucket, name)).entries[index - name.firstIndex];
   if (entry === undefined || !isMarked(entry, head.last)) return false;
@@ -95,6 +116,7 @@ async function hasEntryOf(bucket: Bucket, head: Head, chain: ChainListing): Prom
   return (await lastTimeMs(bucket, lastSegment(chain) ?? name)) > head.completeMs;
 }
 
+/** A single file, because the end of a run is never folded. */
 function lastSegment({ segments }: ChainListing): SegmentName | undefined {
   return segments.reduce<SegmentName | undefined>(
     (last, each) => (each.last.index > (last?.last.index ?? 0) ? each : last),

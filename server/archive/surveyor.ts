@@ -2,16 +2,25 @@
 // times, checks that the end is restorable and deletes expired files, if the bucket permits.
 
 import { assert } from '../../lib/base/assert.ts';
+import { detached } from '../../lib/bucket/packed-names.ts';
 import { formatId } from '../cluster/member.ts';
 import type { BaseKeeperDeps } from './base-keeper.ts';
 import { isFailure } from './bucket-bytes.ts';
 import { RETENTION_CHECK_MS, SURVEY_FILES_MAX } from './limits.ts';
-import { clusterOfHead, headName, headNumber, listChains, snapshotName } from './names.ts';
+import { readChains, withoutSegments } from './listing.ts';
+import {
+  type ChainListing,
+  clusterOfHead,
+  headName,
+  headNumber,
+  isSnapshotName,
+  snapshotName,
+} from './names.ts';
 import { findNeededKeys } from './needed-keys.ts';
 import type { OpenChain } from './open-chain.ts';
-import { expiredNames } from './plan-retention.ts';
+import { type Expired, expiredFiles, expiredNames } from './plan-retention.ts';
 import { readBases } from './read-archive.ts';
-import { readHead } from './read-head.ts';
+import { headNames, readHead } from './read-head.ts';
 import type { Head } from './records.ts';
 import { findStretches, type Stretch, type TimeRange, timeRanges } from './time-ranges.ts';
 
@@ -30,6 +39,16 @@ interface Survey {
   /** The last range grows with every head. */
   readonly reachesHead: boolean;
 }
+
+interface Listed {
+  readonly chains: readonly ChainListing[];
+  readonly snapshots: ReadonlySet<string>;
+  /** Both are empty without a head. */
+  readonly oldestHead: string;
+  readonly newestHead: string;
+}
+
+type Names = Iterable<string> | AsyncIterable<string>;
 
 export class Surveyor {
   readonly #deps: BaseKeeperDeps;
@@ -83,20 +102,20 @@ export class Surveyor {
   }
 
   /** Deletes files in their order, and returns how many. Never rejects. */
-  async remove(names: readonly string[]): Promise<number> {
+  async remove(names: Names): Promise<number> {
     return this.#deps.clock.monotonicMs() < this.#removeAfterMs ? 0 : await this.#removeNow(names);
   }
 
   /** A container that keeps new files immutable still lets old ones expire. */
-  #removeInSurvey(names: readonly string[]): Promise<number> {
+  #removeInSurvey(names: Names): Promise<number> {
     return this.#isRemovalDenied ? this.remove(names) : this.#removeNow(names);
   }
 
-  async #removeNow(names: readonly string[]): Promise<number> {
+  async #removeNow(names: Names): Promise<number> {
     const { bucket, clock, logger, metrics } = this.#deps;
     let count = 0;
     try {
-      for (const name of names) {
+      for await (const name of names) {
         await bucket.remove(name);
         this.#isRemovalDenied = false;
         this.#hasRemovalFailed = false;
@@ -120,19 +139,21 @@ export class Surveyor {
   async #run(chain: OpenChain, head: Head): Promise<void> {
     const { bucket, writer, metrics, logger } = this.#deps;
     const ownHead = headName(writer, chain.epoch, chain.round);
-    const names = await this.#list();
+    const { chains, snapshots, oldestHead, newestHead } = await this.#list();
     const damaged = new Set(chain.damaged);
-    const present = new Set(names);
     // A record counts only with its snapshot.
-    const isUsable = (name: string): boolean =>
-      !damaged.has(name) && present.has(snapshotName(name));
-    const { bases } = await readBases(bucket, listChains(names.filter(isUsable)));
+    const usable = chains.map((each) => ({
+      ...withoutSegments(each, damaged),
+      bases: each.bases.filter(
+        ({ name }) => !damaged.has(name) && snapshots.has(snapshotName(name)),
+      ),
+    }));
+    const { bases } = await readBases(bucket, usable);
     const stretches = await findStretches(bucket, bases, head);
     const keys = await findNeededKeys(bucket, stretches);
     // Checked after listing, which proves that no listed file is from a later leader.
     if (!(await this.#options.stillWrites(chain))) return;
-    const heads = names.filter((name) => clusterOfHead(name) !== undefined);
-    if (headNumber(heads.at(-1) ?? '') > chain.epoch) {
+    if (headNumber(newestHead) > chain.epoch) {
       chain.isClosed = true;
       metrics.failures.inc();
       // Refuses a newer format.
@@ -148,8 +169,10 @@ export class Surveyor {
     // Not when a base was stored since the listing.
     if (chain.baseMs === head.baseMs) this.#noteBases(chain, own);
     if (!reachesHead) return;
-    await this.#removeInSurvey(heads.filter((name) => name < ownHead));
-    const count = await this.#removeInSurvey(this.#expired(head, names, stretches));
+    if (oldestHead < ownHead) {
+      await this.#removeInSurvey(headNames(bucket, formatId(writer.clusterId), ownHead));
+    }
+    const count = await this.#removeInSurvey(expiredNames(this.#expired(head, chains, stretches)));
     if (count > 0) {
       logger.info('deleted expired files', { count });
       // The ranges begin later now.
@@ -158,16 +181,22 @@ export class Surveyor {
     await bucket.sweep?.(`${formatId(writer.clusterId)}/`);
   }
 
-  async #list(): Promise<string[]> {
+  async #list(): Promise<Listed> {
     const { bucket, writer } = this.#deps;
     const grows = this.#options.retentionMs === 0 || this.#isRemovalDenied;
     const { filesMax = SURVEY_FILES_MAX } = this.#options;
-    const names: string[] = [];
-    for await (const { name } of bucket.list(`${formatId(writer.clusterId)}/`)) {
-      if (names.push(name) <= filesMax || !grows) continue;
-      throw new Error(`it has more than ${filesMax} files, and none are deleted`);
-    }
-    return names;
+    const snapshots = new Set<string>();
+    let [count, oldestHead, newestHead] = [0, '', ''];
+    const chains = await readChains(bucket, `${formatId(writer.clusterId)}/`, (name) => {
+      if (++count > filesMax && grows) {
+        throw new Error(`it has more than ${filesMax} files, and none are deleted`);
+      }
+      if (isSnapshotName(name)) snapshots.add(detached(name));
+      if (clusterOfHead(name) === undefined) return;
+      oldestHead ||= name;
+      newestHead = name;
+    });
+    return { chains, snapshots, oldestHead, newestHead };
   }
 
   #noteBases(chain: OpenChain, own: readonly Stretch[]): void {
@@ -184,7 +213,11 @@ export class Surveyor {
     );
   }
 
-  #expired(head: Head, names: readonly string[], stretches: readonly Stretch[]): readonly string[] {
+  #expired(
+    head: Head,
+    chains: readonly ChainListing[],
+    stretches: readonly Stretch[],
+  ): readonly Expired[] {
     const { clock, verifier } = this.#deps;
     const { retentionMs } = this.#options;
     if (retentionMs === 0) return [];
@@ -194,7 +227,7 @@ export class Surveyor {
     const timesMs = new Map(trusted.map(({ name, base }) => [name, base.timeMs]));
     const endsMs = new Map(stretches.map(({ chain, untilMs }) => [chain, untilMs]));
     const oldestMs = clock.wallMs() - retentionMs;
-    const expired = expiredNames(listChains(names), timesMs, oldestMs, {
+    const expired = expiredFiles(chains, timesMs, oldestMs, {
       live: head.chain,
       endsMs,
     });

@@ -3,6 +3,7 @@
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { SegmentError } from './archive-error.ts';
 import { type FoundBase, type ReachingRun, runFrom } from './find-replay.ts';
+import { filesOf } from './listing.ts';
 import { lastTimeMs } from './log-reader.ts';
 import type { Head, TimeRange } from './records.ts';
 
@@ -48,11 +49,13 @@ export async function findStretches(
 
 /** When the last entry that can be read was committed; 0 without one. */
 async function endOfRun(bucket: Bucket, { segments }: ReachingRun): Promise<number> {
-  for (const name of segments.toReversed()) {
-    try {
-      return await lastTimeMs(bucket, name);
-    } catch (error) {
-      if (!(error instanceof SegmentError)) throw error;
+  for (const span of segments.toReversed()) {
+    for (const name of [...filesOf([span])].reverse()) {
+      try {
+        return await lastTimeMs(bucket, name);
+      } catch (error) {
+        if (!(error instanceof SegmentError)) throw error;
+      }
     }
   }
   return 0;

@@ -4,8 +4,8 @@
 import { isAgeError } from '../../lib/age/age-error.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { ArchiveError, BaseError, SegmentError } from './archive-error.ts';
-import { namesOf } from './bucket-bytes.ts';
 import { type FoundBase, gapText, runFrom } from './find-replay.ts';
+import { readChains } from './listing.ts';
 import { chainPath, listChains } from './names.ts';
 import { readBases } from './read-archive.ts';
 import { readHead } from './read-head.ts';
@@ -35,7 +35,7 @@ export async function verifyFromBase(
   const { bucket } = source;
   const [{ cluster = '', chain = '' } = {}] = listChains([name]);
   const { head } = await readHead(bucket, cluster);
-  const listed = listChains(await namesOf(bucket, chainPath(cluster, chain)));
+  const listed = await readChains(bucket, chainPath(cluster, chain));
   const narrowed = listed.map((each) => ({
     ...each,
     bases: each.bases.filter((base) => base.name === name),

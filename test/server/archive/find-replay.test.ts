@@ -16,7 +16,7 @@ import {
   segmentName,
   snapshotName,
 } from '../../../server/archive/names.ts';
-import { expiredNames } from '../../../server/archive/plan-retention.ts';
+import { expiredFiles, expiredNames } from '../../../server/archive/plan-retention.ts';
 
 const WRITER = { clusterId: 0xabcn, memberId: 1n };
 const FIRST = '2026-12-24T10-00-00.000Z';
@@ -125,10 +125,10 @@ describe('retention', () => {
       [base(SECOND, 30), 300],
       [base(SECOND, 40), 400],
     ]);
-    expect(expiredNames(chains, timesMs, 99)).toEqual([]);
+    expect([...expiredNames(expiredFiles(chains, timesMs, 99))]).toEqual([]);
     const expired = [base(FIRST, 1), snapshotName(base(FIRST, 1)), ...segments(FIRST, [1, 10])];
-    expect(expiredNames(chains, timesMs, 200)).toEqual(expired);
-    expect(expiredNames(chains, timesMs, 399)).toEqual([
+    expect([...expiredNames(expiredFiles(chains, timesMs, 200))]).toEqual(expired);
+    expect([...expiredNames(expiredFiles(chains, timesMs, 399))]).toEqual([
       ...expired,
       ...[base(SECOND, 20), snapshotName(base(SECOND, 20))],
       ...segments(SECOND, [20, 25]),

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { at } from '../../../lib/base/assert.ts';
 import { FolderBucket } from '../../../lib/bucket/folder-bucket.ts';
 import type { ReplayTarget } from '../../../server/archive/find-replay.ts';
-import { expiredNames } from '../../../server/archive/plan-retention.ts';
+import { expiredFiles, expiredNames } from '../../../server/archive/plan-retention.ts';
 import { readArchive, readBases } from '../../../server/archive/read-archive.ts';
 import { restoreArchive } from '../../../server/archive/restore.ts';
 import { unpackFixture } from '../../support/format-fixtures.ts';
@@ -62,7 +62,7 @@ it.each([true, false])('keeps the end through retention; knowing the head: %s', 
   const { bases } = await readBases(bucket, chains);
   const timesMs = new Map(bases.map(({ name, base }) => [name, base.timeMs]));
   const roles = knows ? { live: head?.chain ?? '' } : undefined;
-  const expired = expiredNames(chains, timesMs, Number.MAX_SAFE_INTEGER, roles);
+  const expired = [...expiredNames(expiredFiles(chains, timesMs, Number.MAX_SAFE_INTEGER, roles))];
   expect(expired).toHaveLength(knows ? 5 : 2);
   for (const name of expired) await bucket.remove(name);
   expect(await restore()).toEqual(end);

@@ -1,0 +1,104 @@
+// Lists an archive without holding its names, of which a month has half a million. As they arrive,
+// each unbroken run of segments is folded into a span, which plans treat as one long segment.
+//
+// No other segment begins inside a span and no base lies in one, and its files have the same keys.
+// A plan therefore takes or leaves all files of a span, as it would if it saw them one by one.
+
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { must } from '../../lib/base/assert.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
+import { detached, packNames, unpackNames } from '../../lib/bucket/packed-names.ts';
+import { SPAN_FILES_MAX } from './limits.ts';
+import {
+  type ChainListing,
+  ChainSorter,
+  keySetOf,
+  type SegmentName,
+  type SegmentSpan,
+  segmentOf,
+} from './names.ts';
+
+/** The chains among the files below `prefix`. `onName` sees the name of every file. */
+export async function readChains(
+  bucket: Bucket,
+  prefix: string,
+  onName?: (name: string) => void,
+): Promise<ChainListing[]> {
+  const folder = new SpanFolder();
+  for await (const { name } of bucket.list(prefix)) {
+    onName?.(name);
+    folder.add(name);
+  }
+  return folder.finish();
+}
+
+/** The files of the spans, in their order. */
+export function* filesOf(spans: readonly SegmentSpan[]): Generator<SegmentName> {
+  for (const span of spans) {
+    if (span.packed === undefined) {
+      yield span;
+      continue;
+    }
+    for (const name of unpackNames(inflateRawSync(span.packed))) {
+      yield must(segmentOf(name), 'a span holds segments');
+    }
+  }
+}
+
+/** The chain as if these segments were missing. */
+export function withoutSegments(chain: ChainListing, names: ReadonlySet<string>): ChainListing {
+  const indexes = [...names].flatMap((name) => segmentOf(name)?.firstIndex ?? []);
+  const segments = chain.segments.flatMap((span) =>
+    indexes.some((index) => holds(span, index))
+      ? [...filesOf([span])].filter(({ name }) => !names.has(name))
+      : span,
+  );
+  return { ...chain, segments };
+}
+
+export function holds({ firstIndex, last }: SegmentSpan, index: number): boolean {
+  return firstIndex <= index && index <= last.index;
+}
+
+class SpanFolder {
+  readonly #sorter = new ChainSorter();
+  /** Neighbours in the listing, each of which continues the one before. */
+  #run: SegmentName[] = [];
+  #folder = '';
+  #keySet: string | undefined;
+
+  add(name: string): void {
+    const segment = segmentOf(name);
+    if (segment === undefined) {
+      this.#endRun();
+      this.#sorter.add(detached(name));
+      return;
+    }
+    const keySet = name.endsWith('.age') ? keySetOf(name) : undefined;
+    const folder = name.slice(0, name.lastIndexOf('/'));
+    const isAlike = keySet === this.#keySet && folder === this.#folder;
+    const isNext = segment.firstIndex - 1 === this.#run.at(-1)?.last.index;
+    if (!isAlike || !isNext || this.#run.length === SPAN_FILES_MAX) this.#endRun();
+    this.#run.push(segment);
+    this.#keySet = keySet;
+    this.#folder = folder;
+  }
+
+  finish(): ChainListing[] {
+    this.#endRun();
+    return this.#sorter.finish();
+  }
+
+  /** The two ends stay single, because the files next to them may overlap them. */
+  #endRun(): void {
+    const run = this.#run;
+    this.#run = [];
+    const ends = [run.shift(), run.pop()];
+    for (const end of ends) if (end !== undefined) this.#sorter.add(detached(end.name));
+    const [first, final] = [run[0], run.at(-1)];
+    if (first === undefined || final === undefined) return;
+    // The copy frees the rest of zlib's buffer.
+    const packed = new Uint8Array(deflateRawSync(packNames(run.map(({ name }) => name))));
+    this.#sorter.add(detached(first.name), { last: final.last, packed });
+  }
+}
