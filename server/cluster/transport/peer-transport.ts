@@ -167,6 +167,7 @@ export class PeerTransport {
       'removed-remote-peer-id': formatId(id),
     };
     this.#removeRemote(id);
+    this.#metrics.forget(id);
     const peer = this.#peers.get(id);
     if (peer === undefined) {
       this.context.logger.warn('skipped removing already removed peer', fields);

@@ -85,6 +85,18 @@ export class TransportMetrics {
     };
   }
 
+  /** etcd keeps these series until it restarts. A removed member's ID never returns. */
+  forget(id: MemberId): void {
+    const remote = formatId(id);
+    for (const labels of [
+      { Local: this.#local, Remote: remote },
+      { To: remote },
+      { From: remote },
+    ]) {
+      for (const name of Object.keys(HELP)) this.#registry.remove(named(name)[0], labels);
+    }
+  }
+
   #transfer(prefix: string, labels: Readonly<Record<string, string>>): TransferMetrics {
     return {
       success: this.#registry.counter(...named(`${prefix}_success`), labels),
