@@ -19,6 +19,7 @@ import {
   ClientError,
   canceled,
   deadlineExceeded,
+  NO_STREAM_ID,
   toCallFailure,
 } from './client-error.ts';
 import type { CallContext, Connection } from './connection.ts';
@@ -76,6 +77,7 @@ const USER_EMPTY: string = ERROR_TABLE.userEmpty[1];
  */
 const NOT_RUN: ReadonlySet<string> = new Set([
   OUT_OF_SERVICE,
+  NO_STREAM_ID,
   'Stream refused by server',
   'Write error: Stream closed with error code NGHTTP2_REFUSED_STREAM',
 ]);
@@ -121,6 +123,8 @@ export class Caller {
             countAttempt(trace, endpoint);
             return await connection.unary(method, request, context);
           } catch (error) {
+            if (toCallFailure(error).message === NO_STREAM_ID && attempt < RETRY_COUNT_MAX)
+              continue;
             if (await waitOutRefusal(error, attempt, deadlineMs, options.signal)) continue;
             if (!this.#isTokenStale(error, context) || !mayRenewToken(error, attempt)) throw error;
           }

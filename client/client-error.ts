@@ -95,11 +95,19 @@ export function toCallFailure(error: unknown): CallFailure {
   const text = details === '' ? error.message : details;
   const known = maybeEtcdError(text);
   if (known !== undefined) return known;
+  if (text.endsWith(OUT_OF_STREAM_IDS)) {
+    return new ClientError(GrpcStatus.unavailable, NO_STREAM_ID, { cause: error });
+  }
   const code = 'code' in error && typeof error.code === 'number' ? error.code : -1;
   const status = isStatusCode(code) ? code : GrpcStatus.unknown;
   if (status === GrpcStatus.deadlineExceeded) return deadlineExceeded(error);
   return new ClientError(status, text, { cause: error, origin: 'server' });
 }
+
+/** How the message of Node.js ends for a call that was not sent, for lack of a stream ID. */
+export const OUT_OF_STREAM_IDS = 'maximum stream ID has been reached';
+/** Our message for it. It differs, so that the client of a proxy keeps its own connection. */
+export const NO_STREAM_ID = 'the connection has no stream ID left';
 
 export function deadlineExceeded(
   cause?: unknown,

@@ -4,7 +4,6 @@ import { setMaxListeners } from 'node:events';
 import type { SecureContext } from 'node:tls';
 import {
   ChannelCredentials,
-  Client,
   type ClientDuplexStream,
   type ClientOptions,
   type ClientReadableStream,
@@ -14,10 +13,11 @@ import {
 } from '@grpc/grpc-js';
 import { GrpcStatus } from '../lib/base/errors.ts';
 import type { HttpProxy } from '../lib/process/proxy-rules.ts';
-import { clearTimeout, setImmediate, setTimeout } from '../lib/process/real-timers.ts';
+import { clearTimeout, setTimeout } from '../lib/process/real-timers.ts';
 import { systemContext } from '../lib/process/system-cas.ts';
 import { readPemFile } from '../lib/process/text-file.ts';
 import { checkOptions } from './arguments.ts';
+import { Channel } from './channel.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
 import { publishConnection } from './diagnostics.ts';
@@ -70,8 +70,7 @@ export class Connection {
   readonly endpoint: Endpoint;
   /** A call failed here, so other members are preferred until this time. */
   suspectUntilMs: number;
-  #client: Client;
-  #gate: ClosableCredentials;
+  #channel: Channel;
   /** Set for as long as the channel is not connected. */
   #stuckCheck: NodeJS.Timeout | undefined = undefined;
   readonly #channelOptions: ClientOptions;
@@ -100,7 +99,7 @@ export class Connection {
       channel['grpc.enable_http_proxy'] === 0 ? undefined : proxyFor(this.endpoint, process.env);
     this.#proxy = proxy;
     this.#channelOptions = { ...channel, ...proxyOptions(this.endpoint, proxy) };
-    [this.#client, this.#gate] = this.#openChannel();
+    this.#channel = this.#openChannel();
     this.#sendBytesMax = options.sendBytesMax;
     this.#options = options;
     this.#onReady = onReady;
@@ -139,21 +138,22 @@ export class Connection {
     this.#closeChannel();
   }
 
-  #openChannel(): readonly [Client, ClosableCredentials] {
+  #openChannel(): Channel {
     const proxy = this.#proxy;
     const { target } =
       proxy === undefined ? this.endpoint : parseEndpoint(`${proxy.host}:${proxy.port}`);
     const gate = new ClosableCredentials(this.#credentials, () => this.#reloadTls());
-    return [new Client(target, gate, this.#channelOptions), gate];
+    return new Channel(target, gate, this.#channelOptions, () => this.#replaceChannel());
+  }
+
+  #replaceChannel(): void {
+    this.#channel = this.#openChannel();
+    this.#watchState();
   }
 
   #closeChannel(): void {
-    const client = this.#client;
-    this.#gate.close();
+    this.#channel.close();
     this.#endStuckCheck();
-    // grpc-js passes the address to its subchannel one turn later. If the channel is closed before
-    // that, the subchannel keeps dialing forever.
-    setImmediate(() => client.close());
   }
 
   unary<Request, Response>(
@@ -165,7 +165,8 @@ export class Connection {
     return new Promise((resolve, reject) => {
       if (context.signal?.aborted === true) throw canceled(context.signal.reason);
       const message = this.#encoded(method, request);
-      const call = this.#client.makeUnaryRequest(
+      const channel = this.#channel;
+      const call = channel.client.makeUnaryRequest(
         method.path,
         asBuffer,
         method.decode,
@@ -173,6 +174,7 @@ export class Connection {
         context.metadata,
         { ...context.grpcOptions, deadline: context.deadlineMs },
         (error, response) => {
+          channel.noteEnd(call, error);
           context.signal?.removeEventListener('abort', onAbort);
           if (response !== undefined) this.#dialFailure = undefined;
           if (error !== null) reject(toCallFailure(error));
@@ -181,6 +183,7 @@ export class Connection {
           } else resolve(response);
         },
       );
+      channel.noteStart();
       const onAbort = (): void => call.cancel();
       context.signal?.addEventListener('abort', onAbort, { once: true });
       if (monitored === undefined) return;
@@ -196,7 +199,7 @@ export class Connection {
     request: Request,
     context: CallContext,
   ): ClientReadableStream<Response> {
-    const call = this.#client.makeServerStreamRequest(
+    const call = this.#channel.client.makeServerStreamRequest(
       method.path,
       asBuffer,
       method.decode,
@@ -204,7 +207,7 @@ export class Connection {
       context.metadata,
       { ...context.grpcOptions, deadline: context.deadlineMs },
     );
-    cancelOnAbort(call, context.signal);
+    this.#follow(call, context.signal);
     return call;
   }
 
@@ -212,18 +215,25 @@ export class Connection {
     method: Method<Request, Response>,
     context: CallContext,
   ): ClientDuplexStream<Request, Response> {
-    const call = this.#client.makeBidiStreamRequest<Request, Response>(
+    const call = this.#channel.client.makeBidiStreamRequest<Request, Response>(
       method.path,
       (request) => asBuffer(method.encode(request)),
       method.decode,
       context.metadata,
       { ...context.grpcOptions, deadline: context.deadlineMs },
     );
-    cancelOnAbort(call, context.signal);
+    this.#follow(call, context.signal);
     // A closed channel waits for its calls to finish, and these streams never do.
     setMaxListeners(0, this.#closing.signal);
     cancelOnAbort(call, this.#closing.signal);
     return call;
+  }
+
+  #follow(call: ClientReadableStream<unknown>, signal: AbortSignal | undefined): void {
+    const channel = this.#channel;
+    channel.noteStart();
+    call.once('status', (status) => channel.noteEnd(call, status));
+    cancelOnAbort(call, signal);
   }
 
   #encoded<Request, Response>(method: Method<Request, Response>, request: Request): Uint8Array {
@@ -252,7 +262,7 @@ export class Connection {
 
   /** Tracks the channel's state for its lifetime, and makes an idle channel connect. */
   #watchState(): void {
-    const channel = this.#client.getChannel();
+    const channel = this.#channel.client.getChannel();
     const state = channel.getConnectivityState(true);
     const wasReady = this.#ready;
     this.#ready = state === connectivityState.READY;
@@ -263,14 +273,14 @@ export class Connection {
       });
     }
     if (this.#ready) {
-      this.#gate.noteConnected();
+      this.#channel.gate.noteConnected();
       this.#endStuckCheck();
     } else if (this.#stuckCheck === undefined) this.#startStuckCheck();
     if (this.#ready && !wasReady) this.#onReady();
     // A member that refuses our certificate is connected for a moment.
     if (state === connectivityState.TRANSIENT_FAILURE || (wasReady && !this.#ready)) this.#probe();
     channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => {
-      if (!this.#closing.signal.aborted && channel === this.#client.getChannel())
+      if (!this.#closing.signal.aborted && channel === this.#channel.client.getChannel())
         this.#watchState();
     });
   }
@@ -286,8 +296,7 @@ export class Connection {
         if (this.#stuckCheck !== check || this.#closing.signal.aborted) return;
         if (failure !== undefined) return this.#startStuckCheck();
         this.#closeChannel();
-        [this.#client, this.#gate] = this.#openChannel();
-        this.#watchState();
+        this.#replaceChannel();
       });
     }, STUCK_CHECK_MS).unref();
     this.#stuckCheck = check;
