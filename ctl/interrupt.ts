@@ -1,6 +1,8 @@
 // Signal handling for commands that run until interrupted.
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
+import { TIMER_MS_MAX } from '../lib/process/limits.ts';
 
 /** Aborted by SIGINT and SIGTERM, as long as `use` runs. */
 export async function untilInterrupted<Result>(
@@ -28,7 +30,7 @@ export function withCleanupLimit(
   { timeoutMs }: { readonly timeoutMs: number },
 ): Promise<void> {
   const late = whenAborted(signal).then(async () => {
-    await pause(timeoutMs, undefined, { ref: false });
+    await pause(Math.min(timeoutMs, TIMER_MS_MAX), undefined, { ref: false });
     throw new ExitError(Exit.error, 'context canceled');
   });
   return Promise.race([work, late]);

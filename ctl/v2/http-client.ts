@@ -5,6 +5,7 @@ import type { RequestOptions } from 'node:https';
 import { dialErrorText } from '../../client/dial-failure.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import { utf8Text } from '../../lib/base/bytes.ts';
+import { TIMER_MS_MAX } from '../../lib/process/limits.ts';
 import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { ClusterError, DeadlineError, EndpointError } from './failure.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
@@ -122,9 +123,9 @@ export class V2Client {
   }
 }
 
-/** An infinite delay sets no timer. */
+/** A delay that is too long for a timer counts as infinite. */
 function after(delayMs: number, act: () => void): NodeJS.Timeout | undefined {
-  return Number.isFinite(delayMs) ? setTimeout(act, delayMs) : undefined;
+  return delayMs <= TIMER_MS_MAX ? setTimeout(act, delayMs) : undefined;
 }
 
 async function readWhole(response: IncomingMessage): Promise<V2Answer> {

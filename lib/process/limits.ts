@@ -45,3 +45,9 @@ export const GZIP_LEVEL = 1;
 
 /** Each piece of gzip's output costs a trip to the thread pool. */
 export const GZIP_CHUNK_BYTES: number = 256 * 1024;
+
+/** 24.8 days. Node.js runs a timer with a longer delay after one millisecond. */
+export const TIMER_MS_MAX: number = 2 ** 31 - 1;
+
+/** Fewer dead references in one signal are not worth a search. */
+export const SIGNAL_REFERENCES_MIN = 256;

@@ -3,7 +3,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { SHARED_TICK_MS } from '../base/limits.ts';
-import { TIMER_EARLY_MS_MAX } from './limits.ts';
+import { TIMER_EARLY_MS_MAX, TIMER_MS_MAX } from './limits.ts';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts';
 
 /** Cancels a scheduled task. Has no effect if the task has already run. */
@@ -23,10 +23,7 @@ export const PROCESS_SCHEDULER: Scheduler = {
   soon: (task) => {
     setImmediate(task);
   },
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
+  after,
   every: (intervalMs, task) => repeat(intervalMs, task, performance.now() + intervalMs),
 };
 
@@ -64,6 +61,18 @@ export function whileAwake(intervalMs: number, task: () => void): void {
   look();
 }
 
+/** Waits in several steps if the delay is too long for one timer. */
+function after(delayMs: number, task: () => void): Cancel {
+  if (delayMs > TIMER_MS_MAX) {
+    let cancel = after(TIMER_MS_MAX, () => {
+      cancel = after(delayMs - TIMER_MS_MAX, task);
+    });
+    return () => cancel();
+  }
+  const timer = setTimeout(task, delayMs);
+  return () => clearTimeout(timer);
+}
+
 /**
  * setInterval measures each interval from the start of the last run. On a busy machine that drift
  * would make a ten-tick election timeout one tick longer than a Go member's. This keeps a fixed
@@ -75,7 +84,8 @@ function repeat(intervalMs: number, task: () => void, firstDueMs: number): Cance
   let timer: NodeJS.Timeout | undefined;
   let isCancelled = false;
   const plan = (): void => {
-    timer = setTimeout(run, Math.max(1, dueMs - performance.now()));
+    const delayMs = Math.max(1, dueMs - performance.now());
+    timer = delayMs > TIMER_MS_MAX ? setTimeout(plan, TIMER_MS_MAX) : setTimeout(run, delayMs);
   };
   const run = (): void => {
     dueMs = nextDueMs(dueMs, performance.now(), intervalMs);

@@ -1,9 +1,11 @@
 // Implements `etcd grpc-proxy start`: validates flags and creates the client and listeners. etcd:
 // server/etcdmain/grpc_proxy.go.
+
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { TIMER_MS_MAX } from '../../lib/process/limits.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { splitHostPort } from '../config/endpoint-url.ts';
 import type { FlagValues } from '../config/flag-values.ts';
@@ -147,13 +149,16 @@ async function openListener(
 /** Periodically refreshes the endpoints from the member list, if an interval is set. */
 function syncEndpoints(client: EtcdClient, intervalMs: number, logger: Logger): void {
   if (intervalMs <= 0) return;
-  setInterval(async () => {
-    const before = client.endpoints.join();
-    try {
-      const endpoints = await client.syncEndpoints();
-      if (endpoints.join() !== before) logger.info('endpoints of the cluster', { endpoints });
-    } catch (error) {
-      logger.warn('failed to list members', { error: messageOf(error) });
-    }
-  }, intervalMs);
+  setInterval(
+    async () => {
+      const before = client.endpoints.join();
+      try {
+        const endpoints = await client.syncEndpoints();
+        if (endpoints.join() !== before) logger.info('endpoints of the cluster', { endpoints });
+      } catch (error) {
+        logger.warn('failed to list members', { error: messageOf(error) });
+      }
+    },
+    Math.min(intervalMs, TIMER_MS_MAX),
+  );
 }

@@ -1,9 +1,11 @@
 // The TCP gateway: pipes each client connection to one endpoint without inspecting it. An
 // unreachable endpoint is skipped until it recovers. etcd: server/proxy/tcpproxy/userspace.go.
+
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { formatDurationNs } from '../../lib/base/duration.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { TIMER_MS_MAX } from '../../lib/process/limits.ts';
 import { EndpointChoice, type GatewayEndpoint } from './endpoint-choice.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
 
@@ -37,7 +39,7 @@ export class TcpGateway {
     this.#server.on('error', (error) => {
       this.#logger.error('failed to accept a connection', { error: error.message });
     });
-    setInterval(() => void this.#retry(), this.#retryDelayMs);
+    setInterval(() => void this.#retry(), Math.min(this.#retryDelayMs, TIMER_MS_MAX));
   }
 
   async #serve(client: Socket): Promise<void> {

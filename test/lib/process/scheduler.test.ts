@@ -88,3 +88,25 @@ describe('repeating', () => {
     expect(count).toBe(1);
   });
 });
+
+it.each([
+  ['after', 1],
+  ['every', 2],
+] as const)('keeps a delay of 60 days in `%s`, which no single timer can', (kind, count) => {
+  const delayMs = 60 * 86_400_000;
+  vi.useFakeTimers();
+  try {
+    const [task, canceled] = [vi.fn(), vi.fn()];
+    PROCESS_SCHEDULER[kind](delayMs, task);
+    const cancel = PROCESS_SCHEDULER[kind](delayMs, canceled);
+    for (const stepMs of [10, delayMs - 11]) {
+      vi.advanceTimersByTime(stepMs);
+      expect(task).not.toHaveBeenCalled();
+    }
+    cancel();
+    vi.advanceTimersByTime(delayMs + 1);
+    expect([task.mock.calls.length, canceled.mock.calls.length]).toEqual([count, 0]);
+  } finally {
+    vi.useRealTimers();
+  }
+});
