@@ -2,7 +2,7 @@
 // each unbroken run of segments is folded into a span, which plans treat as one long segment.
 //
 // No other segment begins inside a span and no base lies in one, and its files have the same keys.
-// A plan therefore takes or leaves all files of a span, as it would if it saw them one by one.
+// A plan therefore chooses the files that it would choose if it saw them one by one.
 
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { must } from '../../lib/base/assert.ts';
@@ -42,6 +42,16 @@ export function* filesOf(spans: readonly SegmentSpan[]): Generator<SegmentName> 
     for (const name of unpackNames(inflateRawSync(span.packed))) {
       yield must(segmentOf(name), 'a span holds segments');
     }
+  }
+}
+
+/** The files of a run after entry `index`. An overlapping segment may end inside the next span. */
+export function* filesOfRun(spans: readonly SegmentSpan[], index: number): Generator<SegmentName> {
+  let reached = index;
+  for (const file of filesOf(spans)) {
+    if (file.last.index <= reached) continue;
+    reached = file.last.index;
+    yield file;
   }
 }
 

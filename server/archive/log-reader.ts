@@ -4,7 +4,7 @@ import { isAgeError } from '../../lib/age/age-error.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError, SegmentError } from './archive-error.ts';
 import { isFailure, readBytes } from './bucket-bytes.ts';
-import { filesOf } from './listing.ts';
+import { filesOfRun } from './listing.ts';
 import { type LogPosition, type SegmentName, type SegmentSpan, segmentEndOf } from './names.ts';
 import { readSegment, type SegmentContents } from './segment.ts';
 
@@ -15,9 +15,7 @@ export async function* readLog(
   after: LogPosition,
 ): AsyncGenerator<SegmentContents & { readonly name: string }> {
   let reached = after;
-  for (const name of filesOf(segments)) {
-    // A store that lists out of order can hide a base inside a span.
-    if (name.last.index <= reached.index) continue;
+  for (const name of filesOfRun(segments, after.index)) {
     const contents = await fetchSegment(bucket, name);
     const count = countRead(contents, name, reached);
     reached = name.last;

@@ -1,0 +1,34 @@
+// Goal: a large folder is listed whole and in order. Method: more files than one batch holds, and
+// random names through the packing. A failure means an archive that seems to have gaps.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, it, onTestFinished } from 'vitest';
+import { FolderBucket } from '../../../lib/bucket/folder-bucket.ts';
+import { FOLDER_SORT_NAMES } from '../../../lib/bucket/limits.ts';
+import { packNames, unpackNames } from '../../../lib/bucket/packed-names.ts';
+import { namesOf } from '../../../server/archive/bucket-bytes.ts';
+
+it('unpacks the names that were packed', () => {
+  const name = fc.tuple(fc.nat(400), fc.string()).map(([count, end]) => 'a'.repeat(count) + end);
+  fc.assert(
+    fc.property(fc.array(name), (names) => {
+      expect([...unpackNames(packNames(names))]).toEqual(names);
+    }),
+  );
+});
+
+it('merges batches and subfolders in the order of the whole names', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'folder-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, 'a/1'), { recursive: true });
+  const many = Array.from({ length: 2 * FOLDER_SORT_NAMES + 9 }, (_, i) => `a/${i}.log`);
+  const names = [...many, 'a/1/x', 'a-b', 'a0'].sort();
+  for (const name of [...names, 'a/.hidden']) writeFileSync(join(root, name), '1');
+  for (const prefix of ['', 'a/1', 'a/1/', 'none/']) {
+    expect(await namesOf(new FolderBucket(root), prefix)).toEqual(
+      names.filter((name) => name.startsWith(prefix)),
+    );
+  }
+});
