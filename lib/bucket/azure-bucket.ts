@@ -22,7 +22,7 @@ import {
   taken,
 } from './bucket.ts';
 import { checkedBytes, ownMark } from './checked-bytes.ts';
-import { ATTEMPTS_MAX, AZURE_BLOCK_BYTES, AZURE_PAGE_FILES } from './limits.ts';
+import { ATTEMPTS_MAX, AZURE_BLOCK_BYTES, AZURE_PAGE_FILES, PROGRESS_BYTES_MIN } from './limits.ts';
 
 const FREE = 'BlobNotFound';
 /** Another writer's commit discards our blocks. */
@@ -131,6 +131,7 @@ async function* resumed(
 ): AsyncGenerator<Uint8Array> {
   const conditions = { ifMatch: first.etag ?? '*' };
   for (let [attempt, offset] = [1, 0]; ; attempt++) {
+    const start = offset;
     let isYielding = false;
     try {
       const response =
@@ -146,6 +147,7 @@ async function* resumed(
     } catch (error) {
       // A reader that stops early throws into this generator.
       if (isYielding) throw error;
+      if (offset - start >= PROGRESS_BYTES_MIN) attempt = 1;
       if (attempt === ATTEMPTS_MAX || Object(error).name !== 'AbortError')
         throw explained(error, 'read', place);
     }

@@ -17,13 +17,19 @@ export const KEYS_MS_MAX = 305_000;
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** A server may be silent for this long while it verifies and joins the parts of a large file. */
 export const SILENCE_TIMEOUT_MS = 120_000;
-/** Attempts of a request, and connections of a download. Each may wait for a timeout. */
+/** Attempts of a request, and of a download without progress. Each may wait for a timeout. */
 export const ATTEMPTS_MAX = 6;
+/** A connection that delivers less has made no progress: a large file would never arrive. */
+export const PROGRESS_BYTES_MIN = 65_536;
 /**
- * The pause before the first retry, which then doubles. With the SDK's own pauses, a request
- * outlasts an outage of six seconds, and one to a closed port fails within eight.
+ * The pause before the first retry, which then doubles. A request outlasts an outage of six seconds,
+ * and one to a closed port fails within eight.
  */
 export const S3_RETRY_MS = 200;
+/** As in the SDK: the most that is added at random, and for a Retry-After header. */
+export const S3_JITTER_MS = 50;
+export const S3_THROTTLED_JITTER_MS = 1000;
+export const S3_RETRY_AFTER_MS_MAX = 5000;
 
 /** A temporary file that has not grown for a day has been abandoned. */
 export const PART_IDLE_MS_MAX = 86_400_000;

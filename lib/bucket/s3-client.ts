@@ -5,16 +5,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { BucketOptions } from '../base/bucket-options.ts';
-import { sleep } from '../process/real-timers.ts';
 import { BucketError } from './bucket.ts';
-import {
-  ATTEMPTS_MAX,
-  CONNECT_TIMEOUT_MS,
-  KEYS_MS_MAX,
-  S3_RETRY_MS,
-  SILENCE_TIMEOUT_MS,
-} from './limits.ts';
+import { ATTEMPTS_MAX, CONNECT_TIMEOUT_MS, KEYS_MS_MAX, SILENCE_TIMEOUT_MS } from './limits.ts';
 import { noteOperation } from './s3-error.ts';
+import { retryStrategyOf } from './s3-retries.ts';
 import { openAgent } from './store-agent.ts';
 
 /** Servers other than Amazon's mostly have no regions, and expect this one in signatures. */
@@ -40,6 +34,7 @@ export function openClient(options: BucketOptions, closed: AbortSignal): S3Clien
     ...(keysDirectory === undefined ? {} : { credentials: () => readKeys(keysDirectory) }),
     forcePathStyle: pathStyle,
     maxAttempts: ATTEMPTS_MAX,
+    retryStrategy: retryStrategyOf(closed),
     // Checksums in trailers are refused by Ceph, R2 and others; all of them take Content-MD5.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
@@ -58,28 +53,7 @@ export function openClient(options: BucketOptions, closed: AbortSignal): S3Clien
         }),
     { step: 'initialize' },
   );
-  pauseBeforeRetries(client, closed);
   return client;
-}
-
-/**
- * The SDK decides whether to retry, but its pauses add up to about a second. No option of the
- * client lengthens them, and its retry strategies are in a package that we do not depend on.
- */
-function pauseBeforeRetries(client: S3Client, closed: AbortSignal): void {
-  client.middlewareStack.add(
-    // The outer function runs once for each request, and the inner one for each attempt.
-    (next) => {
-      let attempts = 0;
-      return async (args) => {
-        const retries = attempts++;
-        if (retries > 0)
-          await sleep(S3_RETRY_MS * 2 ** (retries - 1), undefined, { signal: closed });
-        return await next(args);
-      };
-    },
-    { step: 'finalizeRequest', priority: 'low' },
-  );
 }
 
 /** Undefined leaves it to the library, which also reads AWS's configuration file. */

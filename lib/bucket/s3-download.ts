@@ -4,7 +4,7 @@
 import { PassThrough, Readable } from 'node:stream';
 import type { GetObjectCommandOutput, GetObjectRequest } from '@aws-sdk/client-s3';
 import { asError } from '../base/message-of.ts';
-import { ATTEMPTS_MAX } from './limits.ts';
+import { ATTEMPTS_MAX, PROGRESS_BYTES_MIN } from './limits.ts';
 import { noteOperation } from './s3-error.ts';
 
 export interface Download {
@@ -39,12 +39,14 @@ export function resumable({ body, etag, get, explain, closed }: Download): Reada
   };
   const follow = (next: Readable): void => {
     current = next;
+    const start = offset;
     next.pipe(whole);
     next.on('data', (piece: Uint8Array) => {
       offset += piece.length;
     });
     next.once('error', (cause) => {
       next.unpipe(whole);
+      if (offset - start >= PROGRESS_BYTES_MIN) attempts = 1;
       if (!whole.destroyed) resume(cause).catch(fail);
     });
   };

@@ -108,7 +108,7 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     );
   });
 
-  it('survives a lost response to a commit, and a download that breaks off', async () => {
+  it('survives a lost response to a commit, and a download that breaks off nine times', async () => {
     const faults = new Set(['commit', 'GET']);
     const relay = createServer((incoming, response) => {
       const { method = '', url: path = '', headers } = incoming;
@@ -118,7 +118,8 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
           const body = await buffer(answer);
           if (path.includes('blocklist') && faults.delete('commit')) return response.destroy();
           response.writeHead(answer.statusCode ?? 502, answer.headers);
-          if (!faults.delete(method)) return response.end(body);
+          if (method !== 'GET' || body.length <= 100_000) return response.end(body);
+          faults.delete(method);
           return response.write(body.subarray(0, 100_000), () => response.destroy());
         }),
       );
@@ -126,7 +127,7 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     await once(relay.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => relay.close().closeAllConnections());
     const endpoint = `http://127.0.0.1:${(relay.address() as AddressInfo).port}/${azurite.options.account}`;
-    const [bucket, bytes] = [await open(azurite.credentials, { endpoint }), randomBytes(300_000)];
+    const [bucket, bytes] = [await open(azurite.credentials, { endpoint }), randomBytes(1_000_000)];
     await bucket.put('faults', { sizeBytes: bytes.length, read: () => Readable.from([bytes]) });
     expect([bytes.equals(await readBytes(bucket, 'faults')), faults.size]).toEqual([true, 0]);
   });

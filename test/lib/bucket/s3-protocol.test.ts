@@ -90,6 +90,13 @@ describe('a request whose connections break', () => {
     expect(await bucket.find('x')).toBeUndefined();
   });
 
+  it('is repeated however many others have failed', async () => {
+    const bucket = await open();
+    s3.losesAnswer = ({ key }) => s3.requests.filter((each) => each.key === key).length <= 3;
+    const found = await Promise.all(Array.from({ length: 30 }, (_, i) => bucket.find(`x${i}`)));
+    expect([new Set(found), s3.requests.length]).toEqual([new Set([undefined]), 120]);
+  });
+
   it('fails with the cause after six attempts, and retries no more once closed', async () => {
     const [patient, closed] = [await open(), await open()];
     const countOf = (key: string): number => s3.requests.filter((each) => each.key === key).length;
@@ -117,6 +124,12 @@ describe('a download whose connection breaks', () => {
   it('continues where it stopped', async () => {
     expect((await download()).equals(bytes)).toBe(true);
     expect(s3.requests).toHaveLength(3);
+  });
+
+  it('continues for as long as it makes progress', async () => {
+    s3.cutsAnswerAt = () => (s3.requests.length <= 8 ? 120_000 : undefined);
+    expect((await download()).equals(bytes)).toBe(true);
+    expect(s3.requests).toHaveLength(9);
   });
 
   it('fails after six attempts', async () => {
