@@ -398,8 +398,10 @@ describe('logs and metrics', () => {
     await until(() =>
       /etcd_network_peer_round_trip_time_seconds_count\{To="2"\} [1-9]/.test(a.metrics.print()),
     );
+    b.transport.setSuspended(true);
+    expect(b.metrics.print()).toContain('etcd_network_active_peers{Local="2",Remote="1"} 0\n');
     a.transport.removePeer(2n);
-    expect(a.metrics.print()).toContain('etcd_network_active_peers{Local="1",Remote="2"} 0\n');
+    expect(a.metrics.print()).not.toMatch(/(Remote|To|From)="2"/);
   });
 });
 
