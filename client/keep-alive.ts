@@ -13,9 +13,10 @@ import {
   type LeaseKeepAliveResponse,
 } from '../lib/proto/gen/rpc.ts';
 import { type Caller, isUnavailable, type OpenStream } from './caller.ts';
-import { type CallFailure, ClientError, toCallFailure } from './client-error.ts';
+import { type CallFailure, ClientError, canceled, toCallFailure } from './client-error.ts';
 import { LeaderSearch } from './leader-search.ts';
 import {
+  KEEP_ALIVE_END_MS,
   KEEP_ALIVE_PAUSE_MS_MIN,
   KEEP_ALIVE_RECONNECT_MS,
   KEEP_ALIVES_PER_TTL,
@@ -203,15 +204,17 @@ export class KeepAliveStream {
       this.#caller.pool.stalls.add(monitored);
       let waitMs = KEEP_ALIVE_RECONNECT_MS;
       try {
-        return await firstAnswer(stream.call, id, monitored);
+        const response = await firstAnswer(stream.call, id, monitored);
+        finish(stream);
+        return response;
       } catch (error) {
+        stream.release();
         const failure = toCallFailure(error);
         const isStale = this.#caller.reportStreamFailure(stream.connection, failure, options);
         if (!(isStale || isUnavailable(failure)) || options.signal?.aborted === true) throw failure;
         if (search.retries(failure, stream.connection)) waitMs = RETRY_WAIT_MS;
       } finally {
         this.#caller.pool.stalls.delete(monitored);
-        stream.release();
       }
       await within(wait(waitMs), options.signal, deadlineMs - Date.now());
     }
@@ -261,17 +264,30 @@ export class KeepAliveStream {
   /** Why the stream ended; undefined when it only needs a new token. */
   async #serveOnce(signal: AbortSignal): Promise<CallFailure | undefined> {
     let stream: OpenStream<KeepAliveCall>;
+    // Once the stream is open, the signal must not cancel it.
+    const opening = new AbortController();
+    const giveUp = (): void => opening.abort();
+    signal.addEventListener('abort', giveUp);
     try {
-      stream = await this.#caller.bidiStream(KEEP_ALIVE, { signal, requireLeader: true });
+      stream = await this.#caller.bidiStream(KEEP_ALIVE, {
+        signal: opening.signal,
+        requireLeader: true,
+      });
     } catch (error) {
       return toCallFailure(error);
+    } finally {
+      signal.removeEventListener('abort', giveUp);
     }
-    const failure = await this.#pump(stream);
-    stream.release();
+    const failure = await this.#pump(stream, signal);
+    if (signal.aborted && !opening.signal.aborted) finish(stream);
+    else stream.release();
     return this.#caller.reportStreamFailure(stream.connection, failure) ? undefined : failure;
   }
 
-  async #pump({ call, connection }: OpenStream<KeepAliveCall>): Promise<CallFailure> {
+  async #pump(
+    { call, connection }: OpenStream<KeepAliveCall>,
+    signal: AbortSignal,
+  ): Promise<CallFailure> {
     const { stalls } = this.#caller.pool;
     const monitored: MonitoredCall = { connection, abandonWhen: 'silent', waited: undefined };
     /** The send times of unanswered renewals, by lease, oldest first. */
@@ -283,6 +299,8 @@ export class KeepAliveStream {
       call.write({ id });
     };
     this.#write = write;
+    const stop = (): void => monitored.abandon?.(canceled());
+    signal.addEventListener('abort', stop);
     const failure = await new Promise<CallFailure>((resolve) => {
       monitored.abandon = resolve;
       call.on('data', (response: LeaseKeepAliveResponse) => {
@@ -298,6 +316,7 @@ export class KeepAliveStream {
       for (const id of this.#keepers.keys()) write(id);
     });
     stalls.delete(monitored);
+    signal.removeEventListener('abort', stop);
     // A stream that was canceled may end after the next one was opened.
     if (this.#write === write) this.#write = undefined;
     return failure;
@@ -313,6 +332,16 @@ export class KeepAliveStream {
 /** Counts from the request, because the server started its countdown before it responded. */
 function deadlineOf({ ttl, askedMs }: LeasePromise): number {
   return askedMs + ttl * 1000 * LEASE_TRUSTED_FRACTION;
+}
+
+/**
+ * Lets the member end a stream. Node.js half-closes one that it cancels, so the member's trailers
+ * would meet a closed stream, and Node.js 24 gives up a connection with over 33 of those a second.
+ */
+function finish({ call, release }: OpenStream<KeepAliveCall>): void {
+  const timer = setTimeout(release, KEEP_ALIVE_END_MS).unref();
+  call.once('status', () => clearTimeout(timer));
+  call.end();
 }
 
 function firstAnswer(

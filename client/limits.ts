@@ -117,3 +117,6 @@ export const STALL_PROBE_TIMEOUT_MS = 1_000;
 
 /** How long a call that leaderless members refuse waits for the other endpoints to connect. */
 export const LEADER_SEARCH_MS = 1_000;
+
+/** A member ends a stream of renewals in one round trip. After this time it is canceled. */
+export const KEEP_ALIVE_END_MS = 1000;

@@ -93,3 +93,13 @@ it('closes the streams of calls that end in the turn that began them', async () 
   await client.kv.get('a');
   await expect.poll(() => openCount(LOCK.path)).toBe(0);
 });
+
+it('ends streams of renewals without a reset, of which Node.js 24 tolerates few', async () => {
+  const { client, session } = await connected();
+  const request = vi.spyOn(session, 'request');
+  const leased = await Session.open(client);
+  await client.leases.keepAliveOnce(leased.leaseId);
+  await leased.close();
+  const codes = () => request.mock.results.map(({ value }) => value.closed && value.rstCode);
+  await expect.poll(codes, { timeout: 20_000 }).toEqual([0, 0, 0, 0]);
+});
