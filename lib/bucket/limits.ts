@@ -22,8 +22,8 @@ export const ATTEMPTS_MAX = 6;
 /** A connection that delivers less has made no progress: a large file would never arrive. */
 export const PROGRESS_BYTES_MIN = 65_536;
 /**
- * The pause before the first retry, which then doubles. A request outlasts an outage of six seconds,
- * and one to a closed port fails within eight.
+ * The pause before the first retry, which then doubles. A request outlasts an outage of six
+ * seconds, and one to a closed port fails within eight.
  */
 export const S3_RETRY_MS = 200;
 /** As in the SDK: the most that is added at random, and for a Retry-After header. */
@@ -35,7 +35,7 @@ export const S3_RETRY_AFTER_MS_MAX = 5000;
 export const PART_IDLE_MS_MAX = 86_400_000;
 
 /** Entries of a directory that one call of the thread pool reads. */
-export const FOLDER_READ_ENTRIES = 256;
+export const FOLDER_READ_ENTRIES = 1024;
 /** Names that are sorted in one turn of the event loop, which takes about 3 ms. */
 export const FOLDER_SORT_NAMES = 2048;
 
