@@ -449,3 +449,18 @@ describe('what is kept', () => {
     );
   });
 });
+
+it('keeps a bounded number of objects through a year of backups, some of which fail', () => {
+  const world = new World();
+  world.addSchedule({ schedule: '0 0 * * *', retention: { daily: 7, monthly: 3 } });
+  for (let day = 1; day <= 365; day++) {
+    world.nowMs = START_MS + day * 24 * HOUR_MS;
+    const fails = day % 10 === 0;
+    for (let round = 0; round < (fails ? 20 : 6); round++, world.nowMs += HOUR_MS / 2) {
+      world.round();
+      world.end(fails ? 'Failed' : 'Succeeded');
+    }
+    expect(world.backups.size + world.pods.length).toBeLessThan(20);
+  }
+  expect(world.deletedFiles.length).toBeGreaterThan(350);
+});

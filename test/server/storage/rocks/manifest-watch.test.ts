@@ -1,5 +1,5 @@
 // Goal: the manifest of a store that stays open is bounded. Method: real stores whose manifests are
-// lengthened. A failure means starts that slow down with age, or a store that reopens again and again.
+// lengthened. A failure means starts that slow down with age, or a store that keeps reopening.
 import { statSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
