@@ -172,6 +172,22 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: ['node', 'dist/bench/soak.js'],
     steps: [{ parts: [6], minutes: 8, usualMinutes: 4, args: '--minutes 3 --rate 2000' }],
   },
+  age: {
+    about: "a cluster with a year's files and counters, and leaks in each program",
+    run: 'age/run.ts',
+    page: 'age/README.md',
+    steps: [
+      {
+        name: 'age-short',
+        parts: [16],
+        minutes: 12,
+        usualMinutes: 2,
+        within: 'age',
+        args: '--short old member proxy',
+      },
+      { parts: 'full', minutes: 45 },
+    ],
+  },
   client: {
     about: 'the client while its endpoints are killed',
     run: 'client/kills/run.ts',
