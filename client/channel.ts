@@ -1,4 +1,4 @@
-// One channel of grpc-js, which knows its running calls so that it can be replaced without ending them.
+// One channel of grpc-js, which counts its calls so that it can be replaced without ending them.
 
 import { Client, type ClientOptions, type StatusObject } from '@grpc/grpc-js';
 import { GrpcStatus } from '../lib/base/errors.ts';

@@ -5,7 +5,6 @@ import { assert } from '../base/assert.ts';
 
 /** A byte above this stands for that many more characters of the previous name. */
 const REPEAT = 0x80;
-const REPEAT_MAX = 0x7f;
 const END = 0;
 
 let scratch = Buffer.alloc(0);
@@ -19,7 +18,7 @@ export function packNames(names: readonly string[]): Uint8Array {
     let repeated = 0;
     for (let i = 0; i < name.length; i++) {
       const code = name.charCodeAt(i);
-      if (i < previous.length && code === previous.charCodeAt(i) && repeated < REPEAT_MAX) {
+      if (i < previous.length && code === previous.charCodeAt(i) && REPEAT + repeated < 0xff) {
         repeated++;
         continue;
       }

@@ -1,6 +1,6 @@
-// Keeps RocksDB's manifest short. It gains an edit with each flush and compaction, and a start reads
-// them all. RocksDB begins a new one only when it opens or at 1 GiB, and the binding has no option
-// for that size. So the store is reopened while it serves.
+// Keeps RocksDB's manifest short. It gains an edit with each flush and compaction, and a start
+// reads them all. RocksDB begins a new one only when it opens or at 1 GiB, and the binding has no
+// option for that size. So the store is reopened while it serves.
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
