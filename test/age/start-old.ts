@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { FolderBucket } from '../../lib/bucket/folder-bucket.ts';
 import { namesOf } from '../../server/archive/bucket-bytes.ts';
 import { readHead } from '../../server/archive/read-head.ts';
-import { MANIFEST_GROWTH_BYTES_MAX } from '../../server/storage/rocks/limits.ts';
 import { figureOf } from '../kubernetes/operator-process.ts';
 import { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
@@ -28,6 +27,8 @@ const OLD: Counters = {
   removedCount: 150,
 };
 const LIMIT_BYTES = 256 * 2 ** 20;
+/** Six weeks since a busy member's last start. */
+const MANIFEST_BYTES = 4 * 2 ** 20;
 const SLOWDOWN_MAX = 2;
 /** Other programs may slow down either side, so the times of up to this many turns are added up. */
 const TURNS_MAX = 5;
@@ -49,7 +50,7 @@ const PROCEDURES: Readonly<Record<string, (side: Side) => Promise<number>>> = {
       rocks,
       readdirSync(rocks).findLast((name) => name.startsWith('0')),
     );
-    if (counters === OLD) ageManifest(generation, MANIFEST_GROWTH_BYTES_MAX, Date.now());
+    if (counters === OLD) ageManifest(generation, MANIFEST_BYTES, Date.now());
     return await timed(() => cluster.restart(follower));
   },
   'an election': async ({ cluster }) => {

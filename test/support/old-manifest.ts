@@ -9,7 +9,7 @@ const NEXT_FILE_NUMBER = 3;
 /** About the size of the edit of a flush. */
 const EDIT_BYTES = 120;
 
-export function manifestOf(generation: string): string {
+function manifestOf(generation: string): string {
   return join(generation, readFileSync(join(generation, 'CURRENT'), 'latin1').trim());
 }
 

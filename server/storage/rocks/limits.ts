@@ -311,13 +311,3 @@ export const ELF_NOTES_BYTES = 4096;
 
 /** A compaction that has no work under way for this long may be waiting for a lost flush. */
 export const LOST_FLUSH_POLL_MS = 250;
-
-/** A busy member's manifest grows by this much in six weeks. It adds little to a start. */
-export const MANIFEST_GROWTH_BYTES_MAX: number = 4 * 1024 * 1024;
-/** The manifest is measured each time that this much was written, which adds a few edits. */
-export const MANIFEST_CHECK_BYTES: number = 16 * 1024 * 1024;
-/**
- * Reopening copies the logs and flushes them. It can wait, so it wants several times that room, and
- * stays clear of the alarm for a full disk.
- */
-export const REOPEN_ROOM_FACTOR = 8;

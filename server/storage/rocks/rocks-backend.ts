@@ -33,7 +33,6 @@ import { LiveCheckpoint, type PendingCheckpoint } from './generations/live-check
 import { canCompact } from './generations/native-compaction.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
 import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS, UNLIMITED_TRAINING_BYTES } from './limits.ts';
-import { ManifestWatch } from './manifest-watch.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { GenerationDirectory, type StoreCheck } from './opening/generation-directory.ts';
 import { STAT_KEY } from './own-keys.ts';
@@ -78,7 +77,6 @@ export class RocksBackend implements Backend {
   readonly replacer: Replacer;
   readonly garbage: Garbage;
   #compressionWatch: CompressionWatch | undefined = undefined;
-  #manifestWatch: ManifestWatch | undefined = undefined;
   #isSizeInUse = false;
   #closing: Promise<void> | undefined;
 
@@ -163,7 +161,6 @@ export class RocksBackend implements Backend {
     state.lastSub = sub;
     this.#staged.put(main, sub, tombstone, value);
     this.#compressionWatch?.onWritten(value);
-    this.#manifestWatch?.onWritten(value.length);
     state.accounting.addRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
@@ -388,11 +385,6 @@ export class RocksBackend implements Backend {
   /** From now on the store is compressed once that pays. */
   watchCompression(onFatal: (error: Error) => void): void {
     this.#compressionWatch = new CompressionWatch(this, this.#logger, onFatal);
-  }
-
-  /** From now on the store is reopened when its manifest has become long. */
-  watchManifest(onFatal: (error: Error) => void): void {
-    this.#manifestWatch = new ManifestWatch(this, this.#logger, onFatal);
   }
 
   get hasCheckpoint(): boolean {
