@@ -67,10 +67,20 @@ export class FolderBucket implements Bucket {
   }
 
   async *list(prefix: string): AsyncGenerator<StoredFile> {
+    // If every file is gone, a successor may have come since the names were read, as with heads.
+    if (yield* this.#listOnce(prefix)) yield* this.#listOnce(prefix);
+  }
+
+  /** Returns true if there were names, but none was a file's any longer. */
+  async *#listOnce(prefix: string): AsyncGenerator<StoredFile, boolean> {
+    let [hasName, hasFile] = [false, false];
     for await (const name of sortedFiles(this.#directory, prefix)) {
       const file = await this.find(name);
+      hasName = true;
+      hasFile ||= file !== undefined;
       if (file !== undefined) yield file;
     }
+    return hasName && !hasFile;
   }
 
   async remove(name: string): Promise<void> {

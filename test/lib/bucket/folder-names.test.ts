@@ -1,10 +1,10 @@
 // Goal: a large folder is listed whole and in order. Method: more files than one batch holds, and
 // random names through the packing. A failure means an archive that seems to have gaps.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { FolderBucket } from '../../../lib/bucket/folder-bucket.ts';
 import { FOLDER_SORT_NAMES } from '../../../lib/bucket/limits.ts';
 import { packNames, unpackNames } from '../../../lib/bucket/packed-names.ts';
@@ -31,4 +31,16 @@ it('merges batches and subfolders in the order of the whole names', async () => 
       names.filter((name) => name.startsWith(prefix)),
     );
   }
+});
+
+it('finds the successor of a file that is replaced during the listing', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'folder-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  writeFileSync(join(root, 'old'), '1');
+  const bucket = new FolderBucket(root);
+  vi.spyOn(bucket, 'find').mockImplementationOnce((name) => {
+    renameSync(join(root, 'old'), join(root, 'new'));
+    return bucket.find(name);
+  });
+  expect(await namesOf(bucket, '')).toEqual(['new']);
 });
