@@ -14,6 +14,7 @@ import {
 } from '../lib/base/errors.ts';
 import { API_VERSION } from './api-version.ts';
 import { checkOptions } from './arguments.ts';
+import { cancelCall } from './channel.ts';
 import {
   type CallFailure,
   ClientError,
@@ -373,7 +374,7 @@ function openStream<Stream extends { cancel(): void }>(
   { connection, giveBack }: PreparedStream,
 ): OpenStream<Stream> {
   const release = (): void => {
-    call.cancel();
+    cancelCall(call);
     giveBack?.();
   };
   return { call, connection, release };

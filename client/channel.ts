@@ -5,6 +5,17 @@ import { GrpcStatus } from '../lib/base/errors.ts';
 import { setImmediate } from '../lib/process/real-timers.ts';
 import { OUT_OF_STREAM_IDS } from './client-error.ts';
 import type { ClosableCredentials } from './closable-credentials.ts';
+import { CANCEL_MICROTASKS } from './limits.ts';
+
+/**
+ * grpc-js sends a call that is canceled in its first microtasks, unless it is canceled again just
+ * before its stream opens. A later reset would cross the answer, and Node.js 24 gives up a
+ * connection after a few hundred of those.
+ */
+export function cancelCall(call: { cancel(): void }, repeats: number = CANCEL_MICROTASKS): void {
+  call.cancel();
+  if (repeats > 0) void Promise.resolve().then(() => cancelCall(call, repeats - 1));
+}
 
 export class Channel {
   readonly client: Client;

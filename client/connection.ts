@@ -17,7 +17,7 @@ import { clearTimeout, setTimeout } from '../lib/process/real-timers.ts';
 import { systemContext } from '../lib/process/system-cas.ts';
 import { readPemFile } from '../lib/process/text-file.ts';
 import { checkOptions } from './arguments.ts';
-import { Channel } from './channel.ts';
+import { Channel, cancelCall } from './channel.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
 import { publishConnection } from './diagnostics.ts';
@@ -184,7 +184,7 @@ export class Connection {
         },
       );
       channel.noteStart();
-      const onAbort = (): void => call.cancel();
+      const onAbort = (): void => cancelCall(call);
       context.signal?.addEventListener('abort', onAbort, { once: true });
       if (monitored === undefined) return;
       monitored.abandon = (failure) => {
@@ -345,7 +345,7 @@ function cancelOnAbort(
   signal: AbortSignal | undefined,
 ): void {
   if (signal === undefined) return;
-  const onAbort = (): void => call.cancel();
+  const onAbort = (): void => cancelCall(call);
   if (signal.aborted) onAbort();
   else signal.addEventListener('abort', onAbort, { once: true });
   // Unlike 'close', this event also fires for a stream that is not read to its end.

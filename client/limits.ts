@@ -120,3 +120,6 @@ export const LEADER_SEARCH_MS = 1_000;
 
 /** A member ends a stream of renewals in one round trip. After this time it is canceled. */
 export const KEEP_ALIVE_END_MS = 1000;
+
+/** grpc-js prepares a call for three microtasks. A cancellation is repeated for one more. */
+export const CANCEL_MICROTASKS = 4;

@@ -94,6 +94,20 @@ it('closes the streams of calls that end in the turn that began them', async () 
   await expect.poll(() => openCount(LOCK.path)).toBe(0);
 });
 
+it.each([0, 1, 2])('opens no stream for a call canceled after %i microtasks', async (count) => {
+  const { client, session } = await connected();
+  const [request, abort] = [vi.spyOn(session, 'request'), new AbortController()];
+  const context = { metadata: new Metadata(), deadlineMs: Infinity, signal: abort.signal };
+  const [connection] = client.caller.pool.connections;
+  const waiting = connection.unary(LOCK, { name: Buffer.from('never'), lease: 0n }, context);
+  connection.bidiStream(LOCK, context).on('error', () => undefined);
+  for (let i = 0; i < count; i++) await Promise.resolve();
+  abort.abort();
+  await expect(waiting).rejects.toThrow('Cancelled');
+  await client.kv.get('a');
+  expect(request).toHaveBeenCalledOnce();
+});
+
 it('ends streams of renewals without a reset, of which Node.js 24 tolerates few', async () => {
   const { client, session } = await connected();
   const request = vi.spyOn(session, 'request');
