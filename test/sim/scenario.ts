@@ -80,6 +80,8 @@ export interface Scenario {
   readonly priorities: readonly (number | undefined)[];
   /** In the order of the machines. Without any, disks have no end and the quota mode is etcd's. */
   readonly volumeBytes: readonly number[];
+  /** Overrides the mode that `volumeBytes` implies. */
+  readonly quotaMode?: 'in-use' | 'size';
   /** Negative: none. */
   readonly quotaBytes: number;
   readonly scrubIntervalMs: number;

@@ -4,6 +4,7 @@
 
 import type { Backend, MetaBucket, RevisionRecord } from '../../lib/base/backend.ts';
 import { Prng } from '../../lib/base/prng.ts';
+import { wait } from '../../lib/process/scheduler.ts';
 import { DamagedReadError, StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import type { SimProcess } from './sim-process.ts';
 import { type StoreChange, StoreImage } from './store-image.ts';
@@ -24,6 +25,11 @@ export class StoreDisk {
   isMissing = false;
   /** Deleted records, which keep their room until they are removed. */
   garbageBytes = 0;
+  /** If above 0, a removal takes this long, and needs room for a copy of the store meanwhile. */
+  rewriteMs = 0;
+  /** The size of that copy while it exists. */
+  copyBytes = 0;
+  rewriteCount = 0;
   /** A running backup, and the size of the replaced tables that it keeps on the disk. */
   backup: { heldBytes: number } | undefined = undefined;
   /** The part of it that each deletion has made, until the deletion is durable. */
@@ -124,7 +130,8 @@ export class StoreDisk {
   }
 }
 
-type Owner = Pick<SimProcess, 'crashPoint'> & Partial<Pick<SimProcess, 'sync' | 'parts'>>;
+type Owner = Pick<SimProcess, 'crashPoint'> &
+  Partial<Pick<SimProcess, 'sync' | 'parts' | 'scheduler'>>;
 
 export class SimBackend implements Backend {
   readonly #disk: StoreDisk;
@@ -205,13 +212,22 @@ export class SimBackend implements Backend {
   countOnlyUse(): void {}
 
   get garbage() {
-    const sizeBytes = this.#disk.garbageBytes;
+    const { garbageBytes: sizeBytes, rewriteMs } = this.#disk;
+    const neededBytes = this.#image.sizeBytes / (rewriteMs > 0 ? 1 : 16);
+    // The real estimate leaves some room to the log, too.
+    const keptBytes = rewriteMs > 0 ? neededBytes / 2 : 0;
     const remove = async (): Promise<void> => {
+      this.#disk.rewriteCount++;
+      if (rewriteMs > 0) {
+        this.#disk.copyBytes = neededBytes;
+        await wait(this.#process.scheduler, rewriteMs);
+        this.#disk.copyBytes = 0;
+      }
       await this.sync();
       if (this.#disk.backup) this.#disk.backup.heldBytes ||= this.#image.sizeBytes + sizeBytes;
       this.#disk.garbageBytes = Math.max(0, this.#disk.garbageBytes - sizeBytes);
     };
-    return { sizeBytes, neededBytes: this.#image.sizeBytes / 16, remove };
+    return { sizeBytes, neededBytes: neededBytes + keptBytes, remove };
   }
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {

@@ -85,7 +85,7 @@ function configFor(scenario: Scenario, { name, number }: Identity): ServerConfig
     compactionBatchLimit: scenario.compactionBatchLimit,
     backendBatchIntervalMs: scenario.commitIntervalMs,
     backendBatchLimit: scenario.commitEntriesMax,
-    quotaMode: scenario.volumeBytes.length > 0 ? 'in-use' : 'size',
+    quotaMode: scenario.quotaMode ?? (scenario.volumeBytes.length > 0 ? 'in-use' : 'size'),
     quotaBackendBytes: scenario.quotaBytes,
     leaderPriority: scenario.priorities[number - 1] ?? 0,
     disk: {

@@ -23,7 +23,7 @@ export class SimVolume {
     const { files, config, store, received, process } = this.#machine;
     this.#storeBytes = process?.parts?.backend.sizeInUseBytes() ?? this.#storeBytes;
     let usedBytes = this.ballastBytes + this.#storeBytes + store.garbageBytes;
-    usedBytes += store.backup?.heldBytes ?? 0;
+    usedBytes += store.copyBytes + (store.backup?.heldBytes ?? 0);
     for (const image of received.values()) usedBytes += image.sizeBytes;
     const { wal, snap } = dataPaths(config.dataDir);
     for (const directory of [wal, snap]) {
