@@ -40,14 +40,16 @@ export class HandOver {
     const isDamaged = disk.damage !== '' || disk.isDiverged;
     const reason = isDamaged ? 'damaged' : disk.space === 'short' ? 'short' : logReason;
     // A leader with a hung disk cannot wait for the survey, so it starts as soon as the log lags.
+    if (reason !== undefined || node.stalls.isLagging) this.#refreshSurvey();
     if (logReason === 'stalled') this.start(logReason);
-    else if ((reason || node.stalls.isLagging) && this.#isSurveyed() && reason) this.start(reason);
+    else if (reason !== undefined && this.#isSurveyed()) this.start(reason);
   }
 
   /** Returns the successor, if a transfer has started. */
   start(reason: TransferReason): bigint | undefined {
     const { node } = this.#member;
     node.wake();
+    this.#refreshSurvey();
     return node.leadership.transfer(reason, this.#candidates());
   }
 
@@ -62,7 +64,10 @@ export class HandOver {
       while (!isDone() && host.clock.monotonicMs() < endMs)
         await wait(host.scheduler, HAND_OVER_POLL_MS);
     };
-    await until(() => node.stalls.state !== 'healthy' || this.#isSurveyed(), HAND_OVER_SURVEY_MS);
+    await until(() => {
+      this.#refreshSurvey();
+      return node.stalls.state !== 'healthy' || this.#isSurveyed();
+    }, HAND_OVER_SURVEY_MS);
     if (this.start('leaving') === undefined) return;
     await until(() => !node.isLeader && node.leader !== 0n, HAND_OVER_MS);
     logger.info('leadership transfer finished', {
@@ -70,8 +75,12 @@ export class HandOver {
     });
   }
 
+  #refreshSurvey(): void {
+    for (const { id } of this.#candidates()) this.#peers.survey.refresh(id);
+  }
+
   #isSurveyed(): boolean {
-    return this.#candidates().every(({ id }) => this.#peers.survey(id) !== 'unknown');
+    return this.#candidates().every(({ id }) => this.#peers.survey.statusOf(id) !== 'unknown');
   }
 
   /** The connected voters, by the longest log and then, as in etcd, by the oldest connection. */
@@ -83,7 +92,7 @@ export class HandOver {
       .filter(({ id, isLearner }) => id !== self && !isLearner && activeSinceMs(id) !== undefined)
       .sort((a, b) => b.match - a.match || (activeSinceMs(a.id) ?? 0) - (activeSinceMs(b.id) ?? 0))
       .map(({ id, match, state, recentActive }) => {
-        const answer = survey(id);
+        const answer = survey.statusOf(id);
         const assumed = recentActive ? 'fit' : 'unavailable';
         return {
           id,

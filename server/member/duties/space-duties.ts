@@ -5,6 +5,7 @@ import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { formatId } from '../../cluster/member.ts';
+import type { PublishedStatus } from '../../cluster/member-status.ts';
 import { bytesAfter } from '../../node/space/backlog.ts';
 import { DISK_TIGHT_LEVEL } from '../../node/space/limits.ts';
 import {
@@ -27,7 +28,7 @@ import {
 } from '../parts/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
 import type { MemberParts as Member } from '../parts/member-parts.ts';
-import type { PeerSurvey } from '../peers/peer-survey.ts';
+import type { PeerAnswer, PeerSurvey } from '../peers/peer-survey.ts';
 import type { HandOver } from './leadership-duties.ts';
 
 export interface SpaceHooks {
@@ -38,6 +39,8 @@ export interface SpaceHooks {
   readonly onRemoved: () => void;
   readonly onFatal: (error: unknown) => void;
 }
+
+type Answers = ReadonlyMap<bigint, PeerAnswer>;
 
 const NO_DISK = { freeBytes: 0, reserveBytes: 0 };
 const NO_SPARES = { log: 0, held: 0, aside: 0, archive: 0 };
@@ -97,7 +100,9 @@ class SpaceDuties {
     if (measured === undefined || this.#isStopped) return;
     const { disks, spareBytes } = measured;
     this.#level = levelOf(disks);
-    const facts = this.#facts(disks, spareBytes);
+    const answers = this.#surveyPeers();
+    if (this.#isRemoved(answers)) this.#hooks.onRemoved();
+    const facts = this.#facts(disks, spareBytes, answers);
     const plan = planSpace(facts);
     for (const spare of plan.drop) this.#drop(spare, spareBytes[spare], isWritten);
     if (plan.reclaims) this.#reclaim(facts.garbageBytes);
@@ -117,16 +122,14 @@ class SpaceDuties {
     return { disks, spareBytes: { log: spare, archive: kept, held, aside } };
   }
 
-  #facts(disks: Disks, spareBytes: SpaceFacts['spareBytes']): SpaceFacts {
+  #facts(disks: Disks, spareBytes: SpaceFacts['spareBytes'], answers: Answers): SpaceFacts {
     const { config, storage, alarms, membership, node, disk, store, exports } = this.#member;
     const inUseBytes = storage.backend.sizeInUseBytes();
     const unblocked = store.pendingCompaction === undefined ? 'idle' : 'waiting';
     // RocksDB stops writing once a compaction has read a damaged table.
     const isBlocked = disk.isSuspect || this.#nowMs < this.#nextMs.reclaim;
-    const isGuarded = config.quotaMode === 'in-use';
-    const isUnwell = this.#level < 1 || disk.space !== 'room' || node.applier.hasNoSpace;
     return {
-      isGuarded,
+      isGuarded: config.quotaMode === 'in-use',
       disks,
       spareBytes,
       garbageBytes: storage.backend.garbage?.sizeBytes ?? 0,
@@ -140,26 +143,40 @@ class SpaceDuties {
       role: node.isLeader ? 'leader' : membership.isLocalLearner() ? 'learner' : 'voter',
       state: disk.space,
       alarmedIds: alarms.list(AlarmType.nospace).map(({ memberId }) => memberId),
-      ...this.#peerFacts(isGuarded && isUnwell ? this.#hooks.survey : () => 'unknown'),
+      ...this.#peerFacts(answers),
     };
   }
 
-  #peerFacts(survey: PeerSurvey): Pick<SpaceFacts, 'peers' | 'source'> {
-    const { config, membership, raft, disk } = this.#member;
-    const others = membership.members().filter(({ id }) => id !== membership.localId);
-    const [newest] = others
-      .map(({ id }) => survey(id))
-      .filter((answer) => typeof answer !== 'string')
-      .filter(({ backlog }) => backlog.length > 0)
-      .sort((a, b) => +b.isLeader - +a.isLeader || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0));
-    const { followerIds = [], memberIds = [], appliedIndex = 0, storeBytes = 0 } = newest ?? {};
-    for (const id of followerIds) this.#lastActiveMs.set(id, this.#nowMs);
-    // Without Raft connections, only the leader's list can tell this member of its removal.
+  /** The status of the other members. Only a member that lacks space asks for it. */
+  #surveyPeers(): Answers {
+    const { config, membership, node, disk } = this.#member;
+    const { survey } = this.#hooks;
+    const isUnwell = this.#level < 1 || disk.space !== 'room' || node.applier.hasNoSpace;
+    const answers: Map<bigint, PeerAnswer> = new Map();
+    if (config.quotaMode !== 'in-use' || !isUnwell) return answers;
+    for (const { id } of membership.members()) {
+      if (id === membership.localId) continue;
+      survey.refresh(id);
+      answers.set(id, survey.statusOf(id));
+    }
+    for (const id of newestOf(answers)?.followerIds ?? []) this.#lastActiveMs.set(id, this.#nowMs);
+    return answers;
+  }
+
+  /** Without Raft connections, only the leader's list can tell this member of its removal. */
+  #isRemoved(answers: Answers): boolean {
+    const { membership, raft, disk } = this.#member;
+    const { memberIds = [], appliedIndex = 0 } = newestOf(answers) ?? {};
     const isListed = (id: bigint): boolean => memberIds.includes(formatId(id));
-    const isLeftOut = others.some(({ id }) => isListed(id)) && !isListed(membership.localId);
-    if (disk.space === 'out' && isLeftOut && appliedIndex > raft.committed) this.#hooks.onRemoved();
+    const isLeftOut = [...answers.keys()].some(isListed) && !isListed(membership.localId);
+    return disk.space === 'out' && isLeftOut && appliedIndex > raft.committed;
+  }
+
+  #peerFacts(answers: Answers): Pick<SpaceFacts, 'peers' | 'source'> {
+    const { config, membership, raft } = this.#member;
+    const others = membership.members().filter(({ id }) => id !== membership.localId);
     const stateOf = (id: bigint): PeerSpace['state'] => {
-      const answer = survey(id);
+      const answer = answers.get(id) ?? 'unknown';
       const silentMs = this.#nowMs - (this.#lastActiveMs.get(formatId(id)) ?? -Infinity);
       // The leader still hears from that member, so only our link to it is down.
       if (answer === 'absent' && silentMs < config.electionTimeoutMs) return 'room';
@@ -167,8 +184,8 @@ class SpaceDuties {
       return answer.isHealthy === false && answer.space === 'room' ? 'absent' : answer.space;
     };
     const peers = others.map(({ id, isLearner }) => ({ id, isLearner, state: stateOf(id) }));
-    const catchUpBytes = bytesAfter(newest?.backlog ?? [], raft.lastIndex) ?? storeBytes;
-    return { peers, source: newest && { storeBytes, catchUpBytes } };
+    const newest = newestOf(answers);
+    return { peers, source: newest && sourceOf(newest, raft.lastIndex) };
   }
 
   #drop(spare: Spare, sizeBytes: number, isWritten: boolean): void {
@@ -249,6 +266,21 @@ class SpaceDuties {
     node.proposeOwn(PayloadField.alarm, request, () => (this.#isProposing = false));
     return true;
   }
+}
+
+/** The leader, or else the most advanced peer. Go etcd reports no backlog, and does not count. */
+function newestOf(answers: Answers): PublishedStatus | undefined {
+  return [...answers.values()]
+    .filter((answer) => typeof answer !== 'string')
+    .filter(({ backlog }) => backlog.length > 0)
+    .sort((a, b) => +b.isLeader - +a.isLeader || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0))[0];
+}
+
+function sourceOf(
+  { storeBytes, backlog }: PublishedStatus,
+  lastIndex: number,
+): SpaceFacts['source'] {
+  return { storeBytes, catchUpBytes: bytesAfter(backlog, lastIndex) ?? storeBytes };
 }
 
 function fieldsOf({ store, log }: Disks): Record<string, number> {

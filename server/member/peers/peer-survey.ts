@@ -9,7 +9,12 @@ import type { Parts } from '../parts/member-parts.ts';
 /** `absent`: no answer within an election timeout. `unknown`: the first request is under way. */
 export type PeerAnswer = PublishedStatus | 'absent' | 'unknown';
 
-export type PeerSurvey = (id: bigint) => PeerAnswer;
+export interface PeerSurvey {
+  /** Asks a peer, unless a request is pending or has just ended, and forgets an outdated answer. */
+  refresh(id: bigint): void;
+  /** The latest answer. It stays current only while `refresh` is called. */
+  statusOf(id: bigint): PeerAnswer;
+}
 
 export function createPeerSurvey(
   { host, config, membership }: Parts<'host' | 'config' | 'membership'>,
@@ -17,20 +22,27 @@ export function createPeerSurvey(
 ): PeerSurvey {
   /** `sinceMs`: when the pending request was sent, or else when the last one ended. */
   const known: Map<bigint, { answer: PeerAnswer; isPending: boolean; sinceMs: number }> = new Map();
-  const note = (id: bigint, answer: PeerAnswer, isPending: boolean): PeerAnswer => {
+  const note = (id: bigint, answer: PeerAnswer, isPending: boolean): void => {
     known.set(id, { answer, isPending, sinceMs: host.clock.monotonicMs() });
-    return answer;
   };
-  return (id) => {
+  const latest = (id: bigint): { answer: PeerAnswer; isPending: boolean; ageMs: number } => {
     const { answer = 'unknown', isPending = false, sinceMs = -Infinity } = known.get(id) ?? {};
-    const ageMs = host.clock.monotonicMs() - sinceMs;
-    if (isPending) return ageMs > config.electionTimeoutMs ? 'absent' : answer;
-    if (ageMs < SURVEY_POLL_MS) return answer;
-    const urls = membership.member(id)?.peerUrls ?? [];
-    void Promise.any(urls.map(async (url) => readStatus(await peers.status(url)))).then(
-      (status) => note(id, status, false),
-      () => note(id, 'absent', false),
-    );
-    return note(id, ageMs > SURVEY_KEPT_MS + config.heartbeatIntervalMs ? 'unknown' : answer, true);
+    return { answer, isPending, ageMs: host.clock.monotonicMs() - sinceMs };
+  };
+  return {
+    refresh: (id) => {
+      const { answer, isPending, ageMs } = latest(id);
+      if (isPending || ageMs < SURVEY_POLL_MS) return;
+      const urls = membership.member(id)?.peerUrls ?? [];
+      void Promise.any(urls.map(async (url) => readStatus(await peers.status(url)))).then(
+        (status) => note(id, status, false),
+        () => note(id, 'absent', false),
+      );
+      note(id, ageMs > SURVEY_KEPT_MS + config.heartbeatIntervalMs ? 'unknown' : answer, true);
+    },
+    statusOf: (id) => {
+      const { answer, isPending, ageMs } = latest(id);
+      return isPending && ageMs > config.electionTimeoutMs ? 'absent' : answer;
+    },
   };
 }
