@@ -142,7 +142,7 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
     what: 'a member that has stepped back rejoins for the quorum, whatever it has to catch up',
     file: 'server/node/space/plan-space.ts',
     from: 'levelOf(disks, -2 * (source?.catchUpBytes ?? 0))',
-    to: 'level',
+    to: 'levelOf(disks)',
     tests: PAIRS,
   },
   'sent-write-is-repeated': {

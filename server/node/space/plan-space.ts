@@ -1,7 +1,7 @@
 // The one decision about disk space and the NOSPACE alarm. A level is the free space in reserves.
 // Below 1.5 a member deletes optional files and deleted records. With --quota-mode in-use it also
 // has three states: `room`, `short` (it says so, and hands over the leadership) and `out` (it has
-// stepped back, and is down to Raft and to clients). `nextState` is their table. A write that
+// stepped back, and is down to Raft and to clients). `nextState` has a case for each. A write that
 // exceeds the quota raises the alarm in every mode (../no-space-alarm.ts).
 
 import { assert } from '../../../lib/base/assert.ts';
@@ -96,32 +96,61 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
   return { drop, reclaims, paces: isMakingRoom && diskLevel(disks.store) < 1, state, alarm };
 }
 
-/** The transitions; the first that applies decides. `comingBytes` are about to be freed. */
+/** `comingBytes` are about to be freed. */
 function nextState(facts: SpaceFacts, comingBytes: number): SpaceState {
-  const { disks, source, role } = facts;
-  const level = levelOf(disks);
-  // Entries are written twice, to the log and to the store. Go etcd reports no backlog.
-  const levelAfter = levelOf(disks, -2 * (source?.catchUpBytes ?? 0));
-  const canCatchUp = source !== undefined && levelAfter >= DISK_LAST_LEVEL;
-  // A member that has stepped back misses deletions too, so a peer's store shows its future size.
-  const shrinkBytes = facts.storeBytes - (source?.storeBytes ?? Infinity);
-  const wouldFit = diskLevel(disks.store, shrinkBytes) >= DISK_CLEARED_LEVEL;
-  // After a restart, a follower's backlog could fill the disk before the others have answered.
-  const isNeeded = !isDispensable(facts, role === 'leader' ? [] : ['unknown']);
-
-  if (level >= roomLevel(facts)) return 'room';
-  if (roomLevel(facts) === 1 && level >= DISK_OUT_LEVEL && levelOf(disks, comingBytes) >= 1)
-    return 'room';
-  if (facts.state === 'out') {
-    if (levelAfter < 0) return 'out';
-    if (level >= 1 || (canCatchUp && (wouldFit || isNeeded))) return 'short';
-    // Rejoin if so many have stepped back that the others cannot form a quorum, even if all return.
-    return source && !isDispensable(facts, ['short', 'absent', 'unknown']) ? 'short' : 'out';
+  if (levelOf(facts.disks) >= DISK_CLEARED_LEVEL) return 'room';
+  switch (facts.state) {
+    case 'room':
+      if (keepsRoom(facts, comingBytes)) return 'room';
+      return mustStepBack(facts) ? 'out' : 'short';
+    case 'short':
+      return mustStepBack(facts) ? 'out' : 'short';
+    case 'out':
+      return mayRejoin(facts) ? 'short' : 'out';
   }
-  if (level >= DISK_OUT_LEVEL) return 'short';
+}
+
+function keepsRoom(facts: SpaceFacts, comingBytes: number): boolean {
+  // Its own alarm shows that the member was short before a restart.
+  if (isAlarmed(facts)) return false;
+  return levelOf(facts.disks) >= DISK_OUT_LEVEL && levelOf(facts.disks, comingBytes) >= 1;
+}
+
+function mustStepBack(facts: SpaceFacts): boolean {
+  const level = levelOf(facts.disks);
+  if (level >= DISK_OUT_LEVEL) return false;
   // NOSPACE does not stop entries that are already committed.
-  if (levelAfter < 0 && role !== 'leader') return 'out';
-  return isNeeded || isAlarmed(facts) || (wouldFit && level >= DISK_LAST_LEVEL) ? 'short' : 'out';
+  if (facts.role !== 'leader' && caughtUpLevel(facts) < 0) return true;
+  if (isNeeded(facts) || isAlarmed(facts)) return false;
+  return level < DISK_LAST_LEVEL || !willShrink(facts);
+}
+
+function mayRejoin(facts: SpaceFacts): boolean {
+  const levelAfter = caughtUpLevel(facts);
+  if (levelAfter < 0) return false;
+  if (levelOf(facts.disks) >= 1) return true;
+  // The backlog is unknown, as among members of Go etcd.
+  if (facts.source === undefined) return false;
+  // So many have stepped back that the others cannot form a quorum, even if all return.
+  if (!isDispensable(facts, ['short', 'absent', 'unknown'])) return true;
+  return levelAfter >= DISK_LAST_LEVEL && (willShrink(facts) || isNeeded(facts));
+}
+
+/** The level after the backlog. Entries are written twice, to the log and to the store. */
+function caughtUpLevel({ disks, source }: SpaceFacts): number {
+  return levelOf(disks, -2 * (source?.catchUpBytes ?? 0));
+}
+
+/** Whether deletions that the member has missed will give it room, as a peer's store shows. */
+function willShrink({ disks, storeBytes, source }: SpaceFacts): boolean {
+  if (source === undefined) return false;
+  return diskLevel(disks.store, storeBytes - source.storeBytes) >= DISK_CLEARED_LEVEL;
+}
+
+/** Whether the other voters that have room are too few for a quorum. */
+function isNeeded(facts: SpaceFacts): boolean {
+  // After a restart, a follower's backlog could fill the disk before the others have answered.
+  return !isDispensable(facts, facts.role === 'leader' ? [] : ['unknown']);
 }
 
 function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean): AlarmStep {
