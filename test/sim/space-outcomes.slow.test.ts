@@ -18,12 +18,13 @@ const ROWS = [2, 1.1, 0.7, 0.45, 0.2, 0.05].flatMap((level) =>
 
 const played: { row: SpaceRow; ours: SpaceOutcome; control: SpaceOutcome }[] = [];
 
-beforeAll(async () => {
-  for (const row of ROWS) {
+// Each hook has a time limit of its own.
+for (const row of ROWS) {
+  beforeAll(async () => {
     const ours = await new SpaceScene('in-use').play(row);
     played.push({ row, ours, control: await new SpaceScene('size').play(row) });
-  }
-});
+  });
+}
 
 function cellsOf({ reads, writes, member, rewrites }: SpaceOutcome): string[] {
   return [reads ? 'yes' : 'no', writes ? 'yes' : 'no', member, `${rewrites}`];
@@ -45,4 +46,13 @@ it('a shortage of space has the recorded outcomes', () => {
   const table = `${lines.join('\n')}\n`;
   if (process.env['UPDATE'] === '1') writeFileSync(FILE, table);
   expect(table).toBe(readFileSync(FILE, 'utf8'));
+});
+
+it("a full member gives its vote wherever it would serve in etcd's mode", () => {
+  const worse = played.filter(({ ours, control }) => control.member === 'serves' && !ours.reads);
+  expect(worse).toEqual([]);
+});
+
+it('a full member never exits', () => {
+  expect(played.filter(({ ours }) => ours.member === 'exited')).toEqual([]);
 });

@@ -15,10 +15,12 @@ import {
   levelOf,
   type PeerSpace,
   planSpace,
+  type Source,
   type SpaceFacts,
   type SpacePlan,
   type Spare,
 } from '../../node/space/plan-space.ts';
+import { COPY_FREE_BYTES_MIN } from '../../storage/limits.ts';
 import {
   HURRIED_SPACE_LEVEL,
   HURRIED_SPACE_POLL_MS,
@@ -276,11 +278,13 @@ function newestOf(answers: Answers): PublishedStatus | undefined {
     .sort((a, b) => +b.isLeader - +a.isLeader || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0))[0];
 }
 
-function sourceOf(
-  { storeBytes, backlog }: PublishedStatus,
-  lastIndex: number,
-): SpaceFacts['source'] {
-  return { storeBytes, catchUpBytes: bytesAfter(backlog, lastIndex) ?? storeBytes };
+function sourceOf({ storeBytes, backlog }: PublishedStatus, lastIndex: number): Source {
+  const catchUpBytes = bytesAfter(backlog, lastIndex);
+  if (catchUpBytes !== undefined)
+    return { storeBytes, catchUpBytes, snapshotNeedsBytes: undefined };
+  // A snapshot is written once, and must pass storage/rocks/room-check.ts.
+  const snapshotNeedsBytes = storeBytes + Math.min(storeBytes, COPY_FREE_BYTES_MIN);
+  return { storeBytes, catchUpBytes: storeBytes, snapshotNeedsBytes };
 }
 
 function fieldsOf({ store, log }: Disks): Record<string, number> {

@@ -42,6 +42,15 @@ export interface PeerSpace {
   readonly state: SpaceState | 'absent' | 'unknown';
 }
 
+/** The most advanced peer. */
+export interface Source {
+  readonly storeBytes: number;
+  /** The bytes that it would send this member. */
+  readonly catchUpBytes: number;
+  /** If those are a snapshot, the free space that is needed to receive it. */
+  readonly snapshotNeedsBytes: number | undefined;
+}
+
 export interface SpaceFacts {
   /** --quota-mode is in-use. */
   readonly isGuarded: boolean;
@@ -66,8 +75,7 @@ export interface SpaceFacts {
   /** The members that have raised NOSPACE. */
   readonly alarmedIds: readonly bigint[];
   readonly peers: readonly PeerSpace[];
-  /** The store of the most advanced peer, and the bytes that it would send this member. */
-  readonly source: { readonly storeBytes: number; readonly catchUpBytes: number } | undefined;
+  readonly source: Source | undefined;
 }
 
 export type AlarmStep = { readonly kind: 'raise' | 'clear'; readonly memberId: bigint } | undefined;
@@ -119,6 +127,8 @@ function keepsRoom(facts: SpaceFacts, comingBytes: number): boolean {
 function mustStepBack(facts: SpaceFacts): boolean {
   const level = levelOf(facts.disks);
   if (level >= DISK_OUT_LEVEL) return false;
+  // Part of a snapshot may be on the disk already, and the transfer stops before that is full.
+  if (facts.source?.snapshotNeedsBytes !== undefined && holdsQuorum(facts)) return false;
   // NOSPACE does not stop entries that are already committed.
   if (facts.role !== 'leader' && caughtUpLevel(facts) < 0) return true;
   if (isNeeded(facts) || isAlarmed(facts)) return false;
@@ -126,13 +136,14 @@ function mustStepBack(facts: SpaceFacts): boolean {
 }
 
 function mayRejoin(facts: SpaceFacts): boolean {
-  const levelAfter = caughtUpLevel(facts);
-  if (levelAfter < 0) return false;
-  if (levelOf(facts.disks) >= 1) return true;
+  const { disks, source } = facts;
   // The backlog is unknown, as among members of Go etcd.
-  if (facts.source === undefined) return false;
-  // So many have stepped back that the others cannot form a quorum, even if all return.
-  if (!isDispensable(facts, ['short', 'absent', 'unknown'])) return true;
+  if (source === undefined) return levelOf(disks) >= 1;
+  const levelAfter = caughtUpLevel(facts);
+  // No margin is worth the quorum.
+  if (holdsQuorum(facts))
+    return levelAfter >= 0 || (source.snapshotNeedsBytes ?? Infinity) <= disks.store.freeBytes;
+  if (levelOf(disks) >= 1) return levelAfter >= 0;
   return levelAfter >= DISK_LAST_LEVEL && (willShrink(facts) || isNeeded(facts));
 }
 
@@ -151,6 +162,11 @@ function willShrink({ disks, storeBytes, source }: SpaceFacts): boolean {
 function isNeeded(facts: SpaceFacts): boolean {
   // After a restart, a follower's backlog could fill the disk before the others have answered.
   return !isDispensable(facts, facts.role === 'leader' ? [] : ['unknown']);
+}
+
+/** Whether the other voters that serve are too few for a quorum, so that even reads would stop. */
+function holdsQuorum(facts: SpaceFacts): boolean {
+  return !isDispensable(facts, ['short', 'unknown']);
 }
 
 function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean): AlarmStep {

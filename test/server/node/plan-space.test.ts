@@ -38,6 +38,10 @@ const out = { state: 'out' };
 const others = peers('room', 'room');
 const shrunk = (catchUpBytes) => ({ ...others, source: { storeBytes: 20, catchUpBytes } });
 const backlog = (catchUpBytes) => ({ source: { storeBytes: 500, catchUpBytes } });
+const snapshot = {
+  source: { storeBytes: 30, catchUpBytes: 30, snapshotNeedsBytes: 45 },
+  storeBytes: 30,
+};
 const oneAbsent = peers('room', 'absent');
 
 function planned(changes) {
@@ -123,6 +127,16 @@ describe('a member of a cluster', () => {
     ['the same and no room at all', [free(5), oneAbsent, out], 'out'],
     ['the same and a large backlog', [free(49), oneAbsent, out, backlog(30)], 'out'],
     ['the same and an unknown backlog', [free(49), oneAbsent, out, { source: undefined }], 'out'],
+    ['a dead member, and a backlog that just fits', [free(20), oneAbsent, out], 'short raise'],
+    ['the same backlog while two serve', [free(20), peers('room', 'short'), out], 'out'],
+    [
+      'a dead member, and a snapshot that fits',
+      [free(45), oneAbsent, out, snapshot],
+      'short raise',
+    ],
+    ['a snapshot that does not fit', [free(44), oneAbsent, out, snapshot], 'out'],
+    ['a snapshot that is arriving', [free(20), oneAbsent, own, snapshot], 'short'],
+    ['the same once the quorum is back', [free(20), others, own, snapshot], 'out'],
     ['its reserve, but a larger backlog', [free(110), oneAbsent, out, backlog(60)], 'out'],
     ['a backlog that arrives despite NOSPACE', [free(49), oneAbsent, own, backlog(30)], 'out'],
     [
