@@ -56,3 +56,8 @@ it("a full member gives its vote wherever it would serve in etcd's mode", () => 
 it('a full member never exits', () => {
   expect(played.filter(({ ours }) => ours.member === 'exited')).toEqual([]);
 });
+
+it('compacted history costs a member above half its reserve nothing', () => {
+  const rows = played.filter(({ row }) => row.level > 0.5 && row.load === 'compacts');
+  expect(rows.filter(({ ours }) => ours.member !== 'serves' || !ours.writes)).toEqual([]);
+});

@@ -9,7 +9,10 @@ export const DISK_CLEARED_LEVEL = 1.25;
 /** The level below which a member steps back. It leaves enough space to remove deleted records. */
 export const DISK_OUT_LEVEL = 0.5;
 
-/** The level that must remain after catching up for a member to rejoin early. */
+/** The level after catching up at which it returns. The margin keeps it from flapping. */
+export const DISK_REJOIN_LEVEL: number = 5 / 8;
+
+/** The least level of a member that is about to free space, or that rejoins early. */
 export const DISK_LAST_LEVEL: number = 1 / 8;
 
 /** The resolution of a backlog summary. A smaller backlog fits any disk. */

@@ -9,6 +9,7 @@ import {
   DISK_CLEARED_LEVEL,
   DISK_LAST_LEVEL,
   DISK_OUT_LEVEL,
+  DISK_REJOIN_LEVEL,
   DISK_TIGHT_LEVEL,
   GAINED_FREE_FRACTION,
   KEPT_LOG_BYTES_MAX,
@@ -96,9 +97,10 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
   const isDue = reclaiming === 'running' || isWorthReclaiming(facts, droppedBytes);
   const reclaims = isDue && reclaiming === 'idle';
   if (!isGuarded) return { drop, reclaims, paces: false, state: 'room', alarm: undefined };
-  const state = nextState(facts, droppedBytes + (isDue ? facts.garbageBytes : 0));
+  const comingBytes = droppedBytes + (isDue ? facts.garbageBytes : 0);
+  const state = nextState(facts, comingBytes);
   const isMakingRoom = state === 'room' && isDue && reclaiming !== 'blocked';
-  const alarm = state === 'out' ? undefined : alarmStep(facts, state, isMakingRoom);
+  const alarm = state === 'out' ? undefined : alarmStep(facts, state, isMakingRoom, comingBytes);
   assert(state === 'room' || levelOf(disks) < DISK_CLEARED_LEVEL, 'a member with room is short');
   assert(alarm?.kind !== 'raise' || !isDispensable(facts), 'NOSPACE stops a quorum that has room');
   return { drop, reclaims, paces: isMakingRoom && diskLevel(disks.store) < 1, state, alarm };
@@ -110,9 +112,9 @@ function nextState(facts: SpaceFacts, comingBytes: number): SpaceState {
   switch (facts.state) {
     case 'room':
       if (keepsRoom(facts, comingBytes)) return 'room';
-      return mustStepBack(facts) ? 'out' : 'short';
+      return mustStepBack(facts, comingBytes) ? 'out' : 'short';
     case 'short':
-      return mustStepBack(facts) ? 'out' : 'short';
+      return mustStepBack(facts, comingBytes) ? 'out' : 'short';
     case 'out':
       return mayRejoin(facts) ? 'short' : 'out';
   }
@@ -124,7 +126,7 @@ function keepsRoom(facts: SpaceFacts, comingBytes: number): boolean {
   return levelOf(facts.disks) >= DISK_OUT_LEVEL && levelOf(facts.disks, comingBytes) >= 1;
 }
 
-function mustStepBack(facts: SpaceFacts): boolean {
+function mustStepBack(facts: SpaceFacts, comingBytes: number): boolean {
   const level = levelOf(facts.disks);
   if (level >= DISK_OUT_LEVEL) return false;
   // Part of a snapshot may be on the disk already, and the transfer stops before that is full.
@@ -132,7 +134,18 @@ function mustStepBack(facts: SpaceFacts): boolean {
   // NOSPACE does not stop entries that are already committed.
   if (facts.role !== 'leader' && caughtUpLevel(facts) < 0) return true;
   if (isNeeded(facts) || isAlarmed(facts)) return false;
-  return level < DISK_LAST_LEVEL || !willShrink(facts);
+  return level < DISK_LAST_LEVEL || !(willShrink(facts) || isDip(facts, comingBytes));
+}
+
+/** Whether the member will have half its reserve again once it has freed what it is freeing. */
+function isDip(facts: SpaceFacts, comingBytes: number): boolean {
+  const { disks, reclaiming } = facts;
+  if (reclaiming === 'blocked' || levelOf(disks) < DISK_LAST_LEVEL) return false;
+  // A removal frees nothing on a disk that has only the log.
+  if (disks.log !== disks.store && diskLevel(disks.log) < DISK_OUT_LEVEL) return false;
+  // A removal writes its new tables before it deletes the old ones.
+  const borrowedBytes = reclaiming === 'running' ? facts.reclaimNeedsBytes() : 0;
+  return diskLevel(disks.store, comingBytes + borrowedBytes) >= DISK_OUT_LEVEL;
 }
 
 function mayRejoin(facts: SpaceFacts): boolean {
@@ -144,6 +157,7 @@ function mayRejoin(facts: SpaceFacts): boolean {
   if (holdsQuorum(facts))
     return levelAfter >= 0 || (source.snapshotNeedsBytes ?? Infinity) <= disks.store.freeBytes;
   if (levelOf(disks) >= 1) return levelAfter >= 0;
+  if (levelAfter >= DISK_REJOIN_LEVEL) return true;
   return levelAfter >= DISK_LAST_LEVEL && (willShrink(facts) || isNeeded(facts));
 }
 
@@ -169,7 +183,12 @@ function holdsQuorum(facts: SpaceFacts): boolean {
   return !isDispensable(facts, ['short', 'unknown']);
 }
 
-function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean): AlarmStep {
+function alarmStep(
+  facts: SpaceFacts,
+  state: SpaceState,
+  isMakingRoom: boolean,
+  comingBytes: number,
+): AlarmStep {
   if (isDispensable(facts)) return clearStep(facts, true);
   // Writes that resume during a removal would take the room that it needs, and be refused again.
   const waits = isMakingRoom && spareRoomBytes(facts.disks.store) < 0;
@@ -180,7 +199,9 @@ function alarmStep(facts: SpaceFacts, state: SpaceState, isMakingRoom: boolean):
   const isPair = voters.length === 1 && voters[0]?.state !== 'short';
   const raiseLevel = isPair || isDispensable(facts, ['unknown', 'absent']) ? DISK_OUT_LEVEL : 1;
   const level = levelOf(facts.disks);
-  if (level < raiseLevel && !isAlarmed(facts)) return { kind: 'raise', memberId: facts.localId };
+  const isFull =
+    level < raiseLevel && !(raiseLevel === DISK_OUT_LEVEL && isDip(facts, comingBytes));
+  if (isFull && !isAlarmed(facts)) return { kind: 'raise', memberId: facts.localId };
   return clearStep(facts, level >= raiseLevel + DISK_CLEARED_LEVEL - 1);
 }
 
@@ -240,9 +261,14 @@ function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
   if (facts.isSending || spareRoomBytes(store) >= 0) return false;
   if (garbageBytes < SHORT_GARBAGE_FRACTION * reserveBytes) return false;
   const costBytes = Math.max(inUseBytes, WORTHWHILE_RESERVE_FRACTION * reserveBytes);
-  const isInProportion = garbageBytes >= Math.min(costBytes, GAINED_FREE_FRACTION * freeBytes);
-  const missingBytes = roomLevel(facts) * reserveBytes - freeBytes - droppedBytes;
-  const endsShortage = isGuarded && missingBytes > 0 && garbageBytes >= missingBytes;
+  // A short member may never regain its reserve, so it must begin while the removal still fits.
+  const usableBytes = freeBytes - (state === 'short' ? facts.reclaimNeedsBytes() : 0);
+  const isInProportion = garbageBytes >= Math.min(costBytes, GAINED_FREE_FRACTION * usableBytes);
+  const restores = (level: number): boolean => {
+    const missingBytes = level * reserveBytes - freeBytes - droppedBytes;
+    return missingBytes > 0 && garbageBytes >= missingBytes;
+  };
+  const endsShortage = isGuarded && (restores(roomLevel(facts)) || restores(DISK_OUT_LEVEL));
   // A member that has stepped back deletes nothing more, so it rewrites its store once at most.
   return (
     (isInProportion || endsShortage || state === 'out') && facts.reclaimNeedsBytes() <= freeBytes

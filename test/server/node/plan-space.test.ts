@@ -42,6 +42,12 @@ const snapshot = {
   source: { storeBytes: 30, catchUpBytes: 30, snapshotNeedsBytes: 45 },
   storeBytes: 30,
 };
+const history = (garbageBytes, reclaiming = 'idle') => ({
+  state: 'short',
+  garbageBytes,
+  reclaiming,
+});
+const fullLog = { disks: { store: free(90).disks.store, log: free(40).disks.log } };
 const oneAbsent = peers('room', 'absent');
 
 function planned(changes) {
@@ -116,7 +122,30 @@ describe('a member of a cluster', () => {
     ['others that have room', [free(99), others], 'short'],
     ['the leadership', [free(99), others, leader], 'short'],
     ['half of its reserve', [free(49), others], 'out'],
-    ['a little more since', [free(99), others, out], 'out'],
+    ['a little more since', [free(82), others, out], 'out'],
+    ['enough to stay after its backlog', [free(83), others, out], 'short'],
+    ['the same among members of Go etcd', [free(99), others, out, { source: undefined }], 'out'],
+    ['history that would push it out', [free(48), others, history(5)], 'reclaim short'],
+    ['history that it has room for', [free(70), others, history(19)], 'short'],
+    [
+      'a removal that soon would not fit',
+      [free(70), others, history(5), { reclaimNeedsBytes: () => 60 }],
+      'reclaim short',
+    ],
+    ['a removal that borrows space', [free(20), others, history(5, 'running')], 'short'],
+    ['the same and an absent member', [free(20), oneAbsent, history(5, 'running')], 'short'],
+    [
+      'a removal that writers outrun',
+      [free(12), others, history(40, 'running'), backlog(0)],
+      'out',
+    ],
+    [
+      'the same while it is needed',
+      [free(12), oneAbsent, history(40, 'running'), backlog(0)],
+      'short raise',
+    ],
+    ['a removal that has failed', [free(45), others, history(10, 'blocked')], 'out'],
+    ["a removal beside the log's full disk", [fullLog, others, history(40, 'running')], 'out'],
     ['its reserve again', [free(100), others, out], 'short'],
     ['room again', [free(125), others, out], ''],
     ['a cluster whose data would fit now', [free(49), shrunk(18), out], 'short'],
