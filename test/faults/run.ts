@@ -7,6 +7,7 @@ import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../support/releases.
 import { runSuite } from '../support/suite.ts';
 import { CLIENT_PARTS, clientsTable } from './clients/parts.ts';
 import { measure } from './measure.ts';
+import { OUTAGE_PARTS } from './network/outages/parts.ts';
 import { NETWORK_PARTS, networkTable } from './network/parts.ts';
 import { FAULTS, type Fault, TRADE_OFFS } from './table.ts';
 import { combined, type Figures, markdownOf, type Row, summaryOf, worseCells } from './verdict.ts';
@@ -36,6 +37,7 @@ await runSuite({
       run: (tally) => tally.runBeside(name, () => compare(name, fault, role)),
     })),
     ...NETWORK_PARTS,
+    ...OUTAGE_PARTS,
     ...CLIENT_PARTS,
   ],
   async around(_tally, runParts) {

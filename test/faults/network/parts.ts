@@ -1,17 +1,14 @@
 // The network table of the `faults` suite: each row runs on this build, the previous release and Go
 // etcd in turn. A failure means that a bad network costs more here than there.
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tableLines } from '../../../bench/runner/markdown-table.ts';
-import { expect, Inconclusive, InvariantViolation } from '../../support/failure.ts';
+import { expect } from '../../support/failure.ts';
 import { SERVER_BIN } from '../../support/paths.ts';
 import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../../support/releases.ts';
-import { mustRun } from '../../support/run.ts';
 import type { Part } from '../../support/suite.ts';
-import { TIED } from '../../support/tied.ts';
 import { FIGURES, type Figures, medians, meetsGoal, RULES, worseFigures } from './figures.ts';
+import { builtLoad, runTrial } from './run-trial.ts';
 import { NETWORK_ROWS, TRADE_OFFS } from './table.ts';
 
 type Row = (typeof NETWORK_ROWS)[number];
@@ -19,8 +16,6 @@ type Row = (typeof NETWORK_ROWS)[number];
 const PREVIOUS = EARLIER_RELEASES[EARLIER_RELEASES.length - 1];
 /** Elections are random, so a row that looks worse is judged by the median of this many runs. */
 const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;
-const BUILD_TIMEOUT_MS = 900_000;
-const TRIAL_TIMEOUT_MS = 600_000;
 
 /** The figures of each row that has run: ours, the previous release's and Go etcd's. */
 const results = new Map<Row, readonly Figures[]>();
@@ -50,8 +45,7 @@ export function networkTable(): string {
 
 async function compare(row: Row): Promise<string> {
   const { GO_ETCD, GO_LOAD } = process.env;
-  const build = join(import.meta.dirname, 'build-load.sh');
-  const load = GO_LOAD ?? (await mustRun(build, [], { timeoutMs: BUILD_TIMEOUT_MS })).trim();
+  const load = GO_LOAD ?? (await builtLoad('load.go'));
   const previous = join(await builtRelease(PREVIOUS), 'bin/etcd');
   const servers = [SERVER_BIN, previous, GO_ETCD ?? (await debianEtcd())];
   const runs: Figures[][] = [];
@@ -59,7 +53,7 @@ async function compare(row: Row): Promise<string> {
   do {
     // Twelve members at once would measure how little processor time each server can live on.
     const run: Figures[] = [];
-    for (const server of servers) run.push(await runTrial(row, server, load));
+    for (const server of servers) run.push(await runTrial('trial.ts', row.name, server, load));
     runs.push(run);
     const [ours, ...others] = servers.map((_, i) => medians(runs.map((run) => run[i])));
     results.set(row, [ours, ...others]);
@@ -78,23 +72,6 @@ async function compare(row: Row): Promise<string> {
   ].join(', ');
   expect(problems.length === 0, [...problems, summary].join('\n'));
   return summary;
-}
-
-async function runTrial({ name }: Row, server: string, load: string): Promise<Figures> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-network-'));
-  const node = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'trial.ts')];
-  const [command, ...args] = [...TIED, 'unshare', '--net', '--mount', ...node];
-  const options = { timeoutMs: TRIAL_TIMEOUT_MS };
-  const outcome = JSON.parse(
-    await mustRun(command, [...args, folder, name, server, load], options),
-  );
-  if (outcome.error !== undefined) {
-    const Failure = outcome.kind === 'inconclusive' ? Inconclusive : InvariantViolation;
-    throw new Failure(`${server}: ${outcome.error}\ndata and logs are in ${folder}`);
-  }
-  // The members are killed as the trial ends, and may still write.
-  rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
-  return outcome;
 }
 
 function cellOf(all: readonly Figures[], figure: keyof Figures): string {

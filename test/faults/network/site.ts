@@ -9,15 +9,19 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { EtcdClient } from '../../../client/index.ts';
 import { DnsServer } from '../../support/dns-server.ts';
+import { expect } from '../../support/failure.ts';
 import { MemberProcess } from '../../support/member-process.ts';
 import { TIED } from '../../support/tied.ts';
-import { delay } from '../../support/until.ts';
+import { delay, retried } from '../../support/until.ts';
 import { Sidecar } from './sidecar.ts';
 
 const ROUTER = '10.9.0.1';
 
-/** The credentials of all clients, also in load.go. */
+/** The credentials of all clients, also in the Go programs. */
 export const ROOT = { user: 'root', password: 'secret' };
+
+export const RECOVERY_MS = 60_000;
+export const REQUEST = { timeoutMs: 5000 };
 
 export interface Host {
   readonly name: string;
@@ -36,6 +40,7 @@ export class Site {
   readonly dns: DnsServer;
   readonly #folder: string;
   readonly #processes: Map<Host, MemberProcess> = new Map();
+  readonly #stopped: Set<Host> = new Set();
 
   private constructor(folder: string, dns: DnsServer) {
     this.#folder = folder;
@@ -76,8 +81,28 @@ export class Site {
       });
       this.#processes.set(host, launched);
       await launched.exited;
-      await delay(1000);
+      do await delay(1000);
+      while (this.#stopped.has(host));
     }
+  }
+
+  /** Ends a member, which stays down until `heal`. */
+  stop(host: Host, signal: NodeJS.Signals): void {
+    this.#stopped.add(host);
+    process.kill(this.#processes.get(host).pid, signal);
+  }
+
+  /** Waits until every voter takes writes and all agree. */
+  leaderOf(voters: readonly Host[]): Promise<Host> {
+    const find = async () => {
+      await Promise.all(
+        voters.map(({ client }) => client.kv.put('leader', '', { timeoutMs: 2000 })),
+      );
+      const all = await Promise.all(voters.map(({ client }) => client.maintenance.status(REQUEST)));
+      expect(new Set(all.map((status) => status.leader)).size === 1, 'the members disagree');
+      return voters[all.findIndex((status) => status.header.memberId === status.leader)];
+    };
+    return retried('a leader', find, RECOVERY_MS);
   }
 
   saveLogs(): void {
@@ -94,6 +119,7 @@ export class Site {
 
   heal(): void {
     sh('iptables -F FORWARD');
+    this.#stopped.clear();
     this.dns.isSilent = () => false;
     for (const { sidecar } of this.hosts) sidecar?.heal();
   }
@@ -116,6 +142,13 @@ export class Site {
       sidecar: hasSidecar ? new Sidecar(gateway, address) : undefined,
     });
   }
+}
+
+export async function enableAuth({ auth }: EtcdClient): Promise<void> {
+  await auth.roleAdd('root');
+  await auth.userAdd(ROOT.user, ROOT.password);
+  await auth.userGrantRole(ROOT.user, 'root');
+  await auth.enable();
 }
 
 function sh(script: string): void {

@@ -6,16 +6,14 @@ import { writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { EtcdClient } from '../../../client/index.ts';
 import { printLine } from '../../../lib/process/output.ts';
-import { expect, invariant, kindOf } from '../../support/failure.ts';
+import { invariant, kindOf } from '../../support/failure.ts';
 import { TIED } from '../../support/tied.ts';
 import { delay, retried, until } from '../../support/until.ts';
 import { type Figures, figuresOfLoad, type Line, watchersOf } from './figures.ts';
-import { type Host, ROOT, Site } from './site.ts';
+import { enableAuth, type Host, RECOVERY_MS, REQUEST, ROOT, Site } from './site.ts';
 import { NETWORK_ROWS } from './table.ts';
 
 const FAULT_MS = 15_000;
-const RECOVERY_MS = 60_000;
-const REQUEST = { timeoutMs: 5000 };
 const DEAD_LEASE_SECONDS = 5;
 /** More entries than a leader keeps, so that the learner needs a snapshot. */
 const FILL = { rounds: 32, puts: 200, flags: ['--snapshot-count=1000'] };
@@ -100,21 +98,11 @@ async function setUp(): Promise<void> {
     if ((await client.cluster.memberList()).members.length > voters.length) return;
     await client.cluster.memberAdd([learner.peerUrl], { isLearner: true });
   });
-  await client.auth.roleAdd('root');
-  await client.auth.userAdd(ROOT.user, ROOT.password);
-  await client.auth.userGrantRole(ROOT.user, 'root');
-  await client.auth.enable();
+  await enableAuth(client);
 }
 
-/** Waits until every voter takes writes and all agree. */
 function leader(): Promise<Host> {
-  const find = async () => {
-    await Promise.all(voters.map((host) => host.client.kv.put('leader', '', { timeoutMs: 2000 })));
-    const all = await Promise.all(voters.map((host) => host.client.maintenance.status(REQUEST)));
-    expect(new Set(all.map((status) => status.leader)).size === 1, 'the members disagree');
-    return voters[all.findIndex((status) => status.header.memberId === status.leader)];
-  };
-  return retried('a leader', find, RECOVERY_MS);
+  return site.leaderOf(voters);
 }
 
 async function term(): Promise<number> {
