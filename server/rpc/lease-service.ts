@@ -194,7 +194,7 @@ class KeepAliveStream implements BidiListener {
       return;
     }
     this.#waiting++;
-    if (this.#waiting > 1) this.#deps.redirects?.addRepeatedRenewal(call);
+    this.#deps.redirects?.addRenewal(call);
     if (this.#deps.access.rules.isEnabled) this.#renewPermitted(call, id);
     else this.#renew(call, id);
     if (this.#waiting >= KEEP_ALIVES_WAITING_MAX) call.pause();

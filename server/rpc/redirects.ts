@@ -83,13 +83,11 @@ export class Redirects {
   }
 
   /**
-   * Notes a renewal that arrives while an earlier one of its stream is unanswered. `KeepAlive`
-   * repeats a renewal twice a second, and opens another stream after the error. `KeepAliveOnce`
-   * sends one and would return the error, so it waits as on etcd.
+   * Notes a renewal. `KeepAlive` and `KeepAliveOnce` both open another stream after an Unavailable
+   * that is not one of etcd's own errors (client/v3/lease.go).
    */
-  addRepeatedRenewal(call: GrpcCall): void {
-    // The stream of `KeepAlive` always requires a leader, whatever its program asks for.
-    if (call.metadata('hasleader') === 'true') this.#addStream(call);
+  addRenewal(call: GrpcCall): void {
+    this.#addStream(call);
   }
 
   /** True for a keep-alive stream that replaces one that was redirected in this outage. */

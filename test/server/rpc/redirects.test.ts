@@ -177,13 +177,16 @@ it('ends the keep-alive streams of clientv3 that were open before the cut', () =
     return calls.map(({ ended }) => ended?.status);
   };
   expect(renewFor(5)).toEqual([undefined, undefined, undefined]);
-  expect(renewFor(1)).toEqual([GrpcStatus.unavailable, undefined, undefined]);
+  expect(renewFor(1)).toEqual([GrpcStatus.unavailable, GrpcStatus.unavailable, undefined]);
   expect(calls[0].ended?.message).toBe('etcdserver: this member has no contact with a leader');
 
-  const once = openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: KEEP_ALIVE });
+  const once = openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata: GO });
+  Object.assign(once, { startedMs: world.time.monotonicMs() });
   once.receive(encodeLeaseKeepAliveRequest({ id: 7n }));
-  world.time.advance(5000);
+  world.time.advance(200);
   expect(once.ended).toBeUndefined();
+  world.time.advance(200);
+  expect(once.ended).toEqual(calls[0].ended);
 });
 
 it('admits a redirected keep-alive stream again for as long as etcd would have kept it', () => {
@@ -198,7 +201,7 @@ it('admits a redirected keep-alive stream again for as long as etcd would have k
   const first = open();
   const reopen = () => Object.assign(open(), { peer: first.peer });
   world.time.advance(2000);
-  redirects.addRepeatedRenewal(first);
+  redirects.addRenewal(first);
   world.time.advance(1000);
   expect(first.finished).toBe(true);
 
