@@ -1,7 +1,7 @@
 // Handles logins. The password is verified locally, and the token is replicated so that every
 // member learns it. etcd: server/etcdserver/v3_server.go Authenticate.
 
-import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { EtcdError, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf, shorten } from '../../lib/base/message-of.ts';
@@ -14,7 +14,7 @@ import type { Proposer } from '../node/api.ts';
 import type { CallAccess } from './access.ts';
 import type { UnaryCall } from './grpc/types.ts';
 import { LOGIN_TRIES_MAX } from './limits.ts';
-import { isClientV3 } from './redirects.ts';
+import { isClientV3, LOGIN_ENDING } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
 
@@ -60,14 +60,23 @@ export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
   const { name, password } = decodeAuthenticateRequest(call.message);
   const login = new LoginCall(deps, call, name, password);
   deps.proposer.readIndex({
-    // etcd: read.go waits for a lagging member without a timeout. clientv3 does not retry a login
-    // that has timed out, and closes the watches that needed it.
+    // etcd: read.go waits for a lagging member without a timeout.
     patientCall: isClientV3(call) ? call : undefined,
     onReadable: (error) => {
       if (error === undefined) login.check();
-      else failCall(call, error);
+      else failLogin(call, error);
     },
   });
+}
+
+/**
+ * After a timeout or a change of leader, clientv3 would give up, and close the watches that needed
+ * the login. Repeating one is harmless, so it gets the status that it retries.
+ */
+function failLogin(call: UnaryCall, error: EtcdError): void {
+  if (error.status === GrpcStatus.unavailable && isClientV3(call))
+    call.fail(LOGIN_ENDING.status, LOGIN_ENDING.message);
+  else failCall(call, error);
 }
 
 class LoginCall {
@@ -117,7 +126,7 @@ class LoginCall {
     });
     proposer.submit(proposer.prepare(PayloadField.authenticate, raw), {
       onOutcome: (outcome) => {
-        if (outcome instanceof EtcdError) failCall(this.#call, outcome);
+        if (outcome instanceof EtcdError) failLogin(this.#call, outcome);
         // A login always produces an AuthResult.
         else this.#onAssigned(stored, outcome as AuthResult);
       },

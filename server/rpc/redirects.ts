@@ -39,7 +39,7 @@ const CALL_ENDING: Ending = new EtcdError('deadlineExceeded');
  * Ends a login, with which clientv3 begins each stream. Once its attempts are used up, clientv3
  * starts over after this error, but closes its watches after any of etcd's own (`isHaltErr`).
  */
-const LOGIN_ENDING: Ending = { status: GrpcStatus.unavailable, message: OUT_OF_SERVICE };
+export const LOGIN_ENDING: Ending = { status: GrpcStatus.unavailable, message: OUT_OF_SERVICE };
 
 /** Ends a stream that clientv3 should open again without telling its program. */
 const STREAM_ENDING: Ending = {

@@ -2,7 +2,7 @@
 // are applied twice, watches that break, or clients that fail where they could have waited.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
-import { GrpcStatus } from '../../../lib/base/errors.ts';
+import { EtcdError, GrpcStatus, OUT_OF_SERVICE } from '../../../lib/base/errors.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { createEntry, createMessage } from '../../../lib/proto/gen/raft.ts';
 import {
@@ -244,7 +244,7 @@ it("lets clientv3's login wait for a member that lags, but not for a missing rea
     world.time.advance(100);
   }
   const timedOut = 'etcdserver: request timed out';
-  expect(calls.map(({ ended }) => ended?.message)).toEqual([undefined, timedOut, timedOut]);
+  expect(calls.map(({ ended }) => ended?.message)).toEqual([undefined, timedOut, OUT_OF_SERVICE]);
   expect(checked).toHaveLength(0);
 
   fromLeader({
@@ -252,6 +252,27 @@ it("lets clientv3's login wait for a member that lags, but not for a missing rea
     entries: [createEntry({ index, term: 2 })],
   });
   expect(checked).toHaveLength(1);
+});
+
+it.each([
+  ['timeout', OUT_OF_SERVICE],
+  ['timeoutDueToLeaderFail', OUT_OF_SERVICE],
+  ['stopped', OUT_OF_SERVICE],
+  ['authNotEnabled', 'etcdserver: authentication is not enabled'],
+])("clientv3's login whose proposal fails with %s ends with: %s", (code, message) => {
+  const deps = {
+    proposer: {
+      readIndex: ({ onReadable }) => onReadable(),
+      prepare: () => undefined,
+      submit: (_, { onOutcome }) => onOutcome(new EtcdError(code)),
+    },
+    users: { passwordOf: () => ({}) },
+    passwords: { verify: (_client, _question, done) => done(true) },
+    tokens: { newSecret: () => 'secret' },
+  };
+  const call = new FakeUnary('/etcdserverpb.Auth/Authenticate', new Uint8Array(), { metadata: GO });
+  authenticate(deps, call);
+  expect(call.ended?.message).toBe(message);
 });
 
 it.each([5000, Infinity])(
