@@ -1,5 +1,5 @@
-// A budget that limits abuse without a clock. Overspending closes the connection; useful work and
-// ticks refill it.
+// A budget that limits abuse without a clock. Overspending closes or slows the connection; useful
+// work and ticks refill it.
 
 export class Budget {
   readonly #max: number;
@@ -8,6 +8,11 @@ export class Budget {
   constructor(max: number) {
     this.#max = max;
     this.#left = max;
+  }
+
+  /** How much has been spent beyond the allowance. */
+  get debt(): number {
+    return Math.max(0, -this.#left);
   }
 
   /** False when the allowance is used up. */

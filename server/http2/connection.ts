@@ -53,6 +53,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   readonly #streams: StreamTable;
   readonly #controlBudget: Budget = new Budget(limits.CONTROL_BUDGET);
   readonly #resetBudget: Budget = new Budget(limits.RESET_BUDGET);
+  readonly #cancelBudget: Budget = new Budget(limits.CANCEL_BUDGET);
   #phase: number = Phase.preface;
   #prefaceBytes = 0;
   #controlQueued = 0;
@@ -118,6 +119,17 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   /**
+   * How long to leave the socket unread after `receive`; usually 0. The calls that timed out while
+   * this process stood still look like a flood, so cancellations never close a connection.
+   */
+  takePauseMs(): number {
+    const { debt } = this.#cancelBudget;
+    if (debt < limits.PAUSED_CANCELS_MIN) return 0;
+    this.#cancelBudget.earn(debt);
+    return debt * limits.CANCEL_PAUSE_MS;
+  }
+
+  /**
    * The next bytes for the socket, unchanged until `outputWritten`; undefined when there are
    * none.
    */
@@ -165,7 +177,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   /** Call about once a second. Refills the budgets and ends a drain that is not answered. */
   tick(): void {
     this.#tickCount++;
-    this.#streams.tick();
+    this.#cancelBudget.earn(limits.CANCEL_EARNED_PER_TICK);
     this.#controlBudget.earn(limits.CONTROL_EARNED_PER_TICK);
     this.#resetBudget.earn(limits.RESET_EARNED_PER_TICK);
     if (
@@ -230,6 +242,10 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
 
   onLocalEnd(stream: Stream): void {
     this.#streams.onLocalEnd(stream);
+  }
+
+  onCanceled(): void {
+    this.#cancelBudget.spend(1);
   }
 
   onCompleted(): void {

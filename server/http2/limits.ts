@@ -138,10 +138,23 @@ export const STREAMS_TOUCHED_PER_CONTROL = 4;
  */
 export const SERVING_FRAME_BYTES_MIN = 1024;
 
+/** Frames that a client may have sent before it sees the end of a stream: a message and a reset. */
+export const LATE_FRAMES_PER_STREAM = 2;
+
+/** Cancellations that are read at full speed: all streams at once, and then half as many a tick. */
+export const CANCEL_BUDGET: number = CONCURRENT_STREAMS_MAX;
+export const CANCEL_EARNED_PER_TICK: number = CANCEL_BUDGET / 2;
+
 /**
- * Allowance for streams reset right after they were opened (rapid reset), earned back by finished
- * requests.
+ * How long the socket is left unread for each further cancellation. That is several times the cost
+ * of a canceled call, so a flood (rapid reset) leaves most of the processor to other clients.
  */
+export const CANCEL_PAUSE_MS = 0.05;
+
+/** The fewest cancellations that cause a pause, since a timer would prolong a short one. */
+export const PAUSED_CANCELS_MIN = 200;
+
+/** Allowance for streams that break the rules, earned back by finished requests. */
 export const RESET_BUDGET = 1000;
 export const RESET_EARNED_PER_TICK = 500;
 

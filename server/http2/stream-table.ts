@@ -13,6 +13,7 @@ import {
 import { HeaderBlock } from './header-block.ts';
 import {
   COSTLY_CONTROL_PRICE,
+  LATE_FRAMES_PER_STREAM,
   NARROW_WINDOW_BYTES,
   STREAMS_TOUCHED_PER_CONTROL,
   UNFINISHED_BYTES_MAX,
@@ -32,10 +33,12 @@ export interface ConnectionCore {
   fail(errorCode: number, reason: string): false;
   /** Charges for a frame that serves no request; false when that ended the connection. */
   spendControl(price: number): boolean;
-  /** Charges for a stream that was opened in vain; false when that ended the connection. */
+  /** Charges for a stream that broke the rules; false when that ended the connection. */
   spendReset(): boolean;
   /** Counts a frame that the peer made us write; false when that ended the connection. */
   wroteControl(): boolean;
+  /** The peer has reset an open stream. */
+  onCanceled(): void;
   /** A request was answered in full. */
   onCompleted(): void;
   /** The last open stream has gone. */
@@ -67,7 +70,8 @@ export class StreamTable implements StreamKeeper {
   /** Highest stream id that is served. */
   #servedStreamIdMax: number = STREAM_ID_MAX;
   #hasSkippedIds = false;
-  #tickCount = 0;
+  /** How many more frames may arrive for closed streams without a charge. */
+  #lateFramesLeft = 0;
 
   constructor(
     core: ConnectionCore,
@@ -97,11 +101,6 @@ export class StreamTable implements StreamKeeper {
   /** True between a HEADERS frame and the end of its block. */
   get isInBlock(): boolean {
     return this.#block.streamId !== 0;
-  }
-
-  /** Advances the clock that detects rapid resets. */
-  tick(): void {
-    this.#tickCount++;
   }
 
   /** Requests from now on are ignored. */
@@ -283,8 +282,15 @@ export class StreamTable implements StreamKeeper {
     return !this.#core.closed;
   }
 
+  /** A message or a cancellation can cross the end of its stream, on all streams at once. */
+  #onLateFrame(): boolean {
+    if (this.#lateFramesLeft === 0) return this.#core.spendControl(1);
+    this.#lateFramesLeft--;
+    return !this.#core.closed;
+  }
+
   #onLateData(streamId: number): boolean {
-    if (!this.#core.spendControl(1)) return false;
+    if (!this.#onLateFrame()) return false;
     if (this.#resets.has(streamId) || streamId > this.#servedStreamIdMax) return true;
     this.#sendReset(streamId, ErrorCode.streamClosed);
     return !this.#core.closed;
@@ -403,9 +409,10 @@ export class StreamTable implements StreamKeeper {
     const stream = new Stream(streamId, this.#sender, this, endStream, {
       receiveWindowBytes: this.#options.streamWindowBytes,
       contentLength: request.contentLength,
-      openedTick: this.#tickCount,
     });
     this.#streams.set(streamId, stream);
+    if (this.#lateFramesLeft < LATE_FRAMES_PER_STREAM * this.#options.concurrentStreamsMax)
+      this.#lateFramesLeft += LATE_FRAMES_PER_STREAM;
     const events = this.#events.onRequest(stream, request.head, endStream);
     stream.events = events;
     if (stream.abortedEarly >= 0) events.onAborted(stream.abortedEarly);
@@ -454,9 +461,8 @@ export class StreamTable implements StreamKeeper {
       return this.#core.fail(ErrorCode.protocolError, 'RST_STREAM on a stream that was not opened');
     }
     const stream = this.#streams.get(streamId);
-    if (stream === undefined) return this.#core.spendControl(1);
-    // A late cancellation is normal. An immediate one is free for an attacker and expensive for us.
-    if (stream.openedTick === this.#tickCount && !this.#core.spendReset()) return false;
+    if (stream === undefined) return this.#onLateFrame();
+    this.#core.onCanceled();
     this.#abort(stream, readUint32(bytes, start));
     return !this.#core.closed;
   }

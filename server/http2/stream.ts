@@ -44,7 +44,6 @@ export interface StreamOptions {
   readonly receiveWindowBytes: number;
   /** Bytes of body announced, or NO_CONTENT_LENGTH. */
   readonly contentLength: number;
-  readonly openedTick: number;
 }
 
 /** The states of a response, in order. An `ending` response ends once its queue is empty. */
@@ -71,7 +70,6 @@ export class Stream implements ServerStream {
   unconsumedBytes = 0;
   /** Announced bytes of body still to come, negative when none were announced. */
   remainingBytes: number;
-  readonly openedTick: number;
 
   // Sending.
   #body: BodyState = Body.unsent;
@@ -102,7 +100,6 @@ export class Stream implements ServerStream {
     this.remoteEnded = remoteEnded;
     this.receiveWindow = new ReceiveWindow(options.receiveWindowBytes);
     this.remainingBytes = options.contentLength;
-    this.openedTick = options.openedTick;
     this.#sender = sender;
     this.#keeper = keeper;
   }

@@ -52,6 +52,8 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     isBlocked: false,
   };
   #heldBack = false;
+  /** The socket is left unread for a moment, because of many cancellations. */
+  #isPaused = false;
   #flushing = false;
   #closing = false;
 
@@ -164,7 +166,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#countUnsent();
     if (this.#heldBack && engine.outputBytes <= OUTPUT_HIGH_BYTES) {
       this.#heldBack = false;
-      this.#socket.resume();
+      if (!this.#isPaused) this.#socket.resume();
     }
     if (this.#closing && !this.#client.isBlocked) this.#socket.end();
   }
@@ -186,11 +188,22 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#reuseOutput();
     this.#session.onReceived();
     this.#engine.receive(chunk);
+    const pauseMs = this.#engine.takePauseMs();
+    if (pauseMs > 0) this.#pause(pauseMs);
     // Stop reading from a peer that does not read its responses.
     if (this.#engine.outputBytes > OUTPUT_HIGH_BYTES) {
       this.#heldBack = true;
       this.#socket.pause();
     }
+  }
+
+  #pause(pauseMs: number): void {
+    this.#isPaused = true;
+    this.#socket.pause();
+    setTimeout(() => {
+      this.#isPaused = false;
+      if (!this.#heldBack) this.#socket.resume();
+    }, pauseMs).unref();
   }
 
   #countUnsent(): void {

@@ -34,18 +34,23 @@ function expectCalmed(peer: Peer): void {
   expect(peer.goAwayCode).toBe(ErrorCode.enhanceYourCalm);
 }
 
-describe('attacks that end the connection', () => {
-  it('streams opened and reset at once', () => {
-    const peer = Peer.opened();
-    const rounds = endure(peer, 5000, (round) => {
-      const id = 2 * round + 1;
+it('streams that are opened and reset at once cost their sender a second for 20,000', () => {
+  const peer = Peer.opened();
+  let id = -1;
+  const pauseMsAfter = (count: number): number => {
+    endure(peer, count, () => {
+      id += 2;
       peer.send(peer.headers(id, true, UNARY_REQUEST), frame(3, 0, id, uint32(8)));
-      peer.takeAll();
     });
-    expect(rounds).toBeLessThan(1100);
-    expectCalmed(peer);
-  });
+    return peer.connection.takePauseMs();
+  };
+  expect([10_000, 20_000, 1].map(pauseMsAfter)).toEqual([0, 1000, 0]);
+  peer.connection.tick();
+  expect([4999, 1000].map(pauseMsAfter)).toEqual([0, 50]);
+  expect(peer.connection.closed).toBe(false);
+});
 
+describe('attacks that end the connection', () => {
   it('streams that the client makes us reset', () => {
     const peer = Peer.opened();
     const rounds = endure(peer, 5000, (round) => {
@@ -184,6 +189,18 @@ describe('harmless use that looks alike', () => {
       peer.takeAll();
     });
     expect(rounds).toBe(20);
+  });
+
+  it('messages and cancellations that cross the end of all streams', () => {
+    const peer = Peer.opened();
+    peer.onRequest = (seen) => seen.stream.sendHeaders(RESPONSE_HEADERS, true);
+    const ids = Array.from({ length: 10_000 }, (_, i) => 2 * i + 1);
+    for (const id of ids) peer.request(id, false);
+    for (const id of ids) {
+      peer.takeAll();
+      peer.send(frame(FrameType.data, 0, id, [0]), frame(FrameType.rstStream, 0, id, uint32(8)));
+    }
+    expect(peer.connection.closed).toBe(false);
   });
 
   it('one answer larger than the cap of all queues', () => {

@@ -97,6 +97,19 @@ const ROWS: readonly Row[] = [
   ['trailers', 30, flood((i) => frame(1, 5, streamOf(i), [0x00, 1, 0x61, 1, 0x62]))],
   ['a broken rule', 30, flood(() => frame(4, 0, 1))],
   [
+    'streams that are opened and reset at once',
+    50,
+    (client) => {
+      let id = -1;
+      const pair = () => {
+        id += 2;
+        const head = client.request(NEVER, [['content-type', 'application/grpc']]);
+        return Buffer.concat([head, frame(3, 0, id, uint32(8))]);
+      };
+      for (let turn = 0; turn < TURNS_MAX; turn++) client.flood(pair);
+    },
+  ],
+  [
     'a cut connection',
     40,
     (client) => {

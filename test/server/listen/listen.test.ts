@@ -14,9 +14,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
+import { CLIENT_PREFACE, FrameType } from '../../../server/http2/frames.ts';
 import { listen } from '../../../server/listen/listen.ts';
 import type { Listeners, ListenHandlers, ListenOptions } from '../../../server/listen/types.ts';
 import { GrpcServer } from '../../../server/rpc/grpc/grpc-server.ts';
+import { frame, Peer, uint32 } from '../http2/peer.ts';
 import { BYTES, RAW, SYSTEM_CLOCK } from '../rpc/grpc/grpc-harness.ts';
 import {
   askHttp1,
@@ -74,6 +76,24 @@ async function dial(listeners: Listeners): Promise<Socket> {
   await once(socket, 'connect');
   return socket;
 }
+
+test('a flood of canceled requests is read slowly, but to its end', async () => {
+  const paths: string[] = [];
+  const http = ({ path }) => paths.push(path);
+  // Without ticks, only the first 10,000 cancellations are free.
+  const clock = { wallMs: () => 0, monotonicMs: () => 0 };
+  const socket = await dial(await start(undefined, { grpc: echoServer(), http }, { clock }));
+  const peer = Peer.opened();
+  const head = Object.entries({ ':method': 'GET', ':scheme': 'http', ':path': '/last' });
+  const frames = [CLIENT_PREFACE, frame(FrameType.settings, 0, 0)];
+  for (let id = 1; id < 120_000; id += 2)
+    frames.push(peer.headers(id, false, head), frame(FrameType.rstStream, 0, id, uint32(8)));
+  const flood = Buffer.concat([...frames, peer.headers(120_001, true, head)]);
+  const startMs = performance.now();
+  socket.write(flood);
+  await expect.poll(() => paths).toEqual(['/last']);
+  expect(performance.now() - startMs).toBeGreaterThan(2000);
+});
 
 describe('one port', () => {
   test('of 0.0.0.0 is there for IPv6 too, as etcd has it', async () => {
