@@ -185,13 +185,13 @@ const MEMBER: readonly FlagRow[] = [
     'grpc-keepalive-min-time',
     'duration',
     '5s',
-    'Minimum interval of client pings; clients that ping more often are disconnected.',
+    'Minimum interval of client pings; clients that ping more often are disconnected. With TLS, it needs --listen-client-http-urls.',
   ],
   [
     'grpc-keepalive-interval',
     'duration',
     '2h0m0s',
-    'Interval of server pings to idle clients (0: disabled).',
+    'Interval of server pings to idle clients (0: disabled). With TLS, it needs --listen-client-http-urls.',
   ],
   [
     'grpc-keepalive-timeout',

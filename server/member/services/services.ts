@@ -315,6 +315,8 @@ function createGrpcServer(
       minTimeMs: config.grpcKeepaliveMinTimeMs,
       intervalMs: config.grpcKeepaliveIntervalMs,
       timeoutMs: config.grpcKeepaliveTimeoutMs,
+      // etcd: embed/serve.go leaves a TLS port with HTTP to net/http, which has no rules for pings.
+      exemptsTls: config.listenClientHttpUrls.length === 0,
     },
     memory: poolLimitsOf(config),
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,

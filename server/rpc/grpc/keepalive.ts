@@ -8,6 +8,8 @@ export interface KeepaliveOptions {
   readonly minTimeMs: number;
   /** True allows minTimeMs also without open streams. */
   readonly permitWithoutStream: boolean;
+  /** True if none of this applies to connections with TLS. */
+  readonly exemptsTls?: boolean;
   /** Silence after which the server pings. */
   readonly intervalMs: number;
   /** Silence after that ping which ends the connection. */

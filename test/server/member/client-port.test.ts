@@ -1,0 +1,29 @@
+// A member's flags limit its client port only as they do on etcd. A failure means that a client
+// that works with etcd is disconnected or refused.
+
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { afterEach, expect, it } from 'vitest';
+import { freePort } from '../../support/free-ports.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+
+let member: ServerProcess;
+
+afterEach(() => member.remove());
+
+it.each([
+  { scheme: 'https', hasHttpPort: false, isLimited: false },
+  { scheme: 'https', hasHttpPort: true, isLimited: true },
+  { scheme: 'http', hasHttpPort: false, isLimited: true },
+])('pings are limited only where grpc-go would: %o', async ({ scheme, hasHttpPort, isLimited }) => {
+  const httpPort = `--listen-client-http-urls=https://127.0.0.1:${await freePort()}`;
+  member = await ServerProcess.start(['--auto-tls', ...(hasHttpPort ? [httpPort] : [])], scheme);
+  const session = connect(`${scheme}://${member.endpoint}`, { rejectUnauthorized: false });
+  let reason: string | undefined;
+  session.on('error', () => undefined).on('goaway', (_code, _id, text) => (reason = `${text}`));
+  await once(session, 'connect');
+  for (let i = 0; i < 10 && !session.destroyed; i++)
+    await new Promise((resolve) => session.ping(resolve));
+  session.destroy();
+  expect(reason).toBe(isLimited ? 'too_many_pings' : undefined);
+});
