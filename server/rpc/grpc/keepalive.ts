@@ -10,7 +10,7 @@ export interface KeepaliveOptions {
   readonly permitWithoutStream: boolean;
   /** True if none of this applies to connections with TLS. */
   readonly exemptsTls?: boolean;
-  /** Silence after which the server pings. */
+  /** Silence after which the server pings. It never does if this or `timeoutMs` is 0. */
   readonly intervalMs: number;
   /** Silence after that ping which ends the connection. */
   readonly timeoutMs: number;
@@ -61,6 +61,7 @@ export class Keepalive {
 
   /** Called about once a second. */
   tick(nowMs: number): KeepaliveAction {
+    if (this.#options.intervalMs <= 0 || this.#options.timeoutMs <= 0) return 'none';
     if (!Number.isNaN(this.#pingSentMs)) {
       if (this.#lastReadMs >= this.#pingSentMs) this.#pingSentMs = Number.NaN;
       else return nowMs - this.#pingSentMs >= this.#options.timeoutMs ? 'close' : 'none';

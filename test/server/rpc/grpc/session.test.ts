@@ -382,6 +382,17 @@ describe('time', () => {
     expect(rig.server.sessionCount).toBe(1);
   });
 
+  test.each([{ intervalMs: 0 }, { timeoutMs: 0 }])('%o keeps a silent client', async (zero) => {
+    await start({ keepalive: { intervalMs: 10_000, timeoutMs: 2_000, ...zero } });
+    void call('/test.Echo/Never', [frame(Buffer.alloc(1))]);
+    await expect.poll(() => rig.server.callCount).toBe(1);
+    for (let i = 0; i < 3; i++) {
+      nowMs += 10_000;
+      rig.server.tick();
+    }
+    expect(rig.server.callCount).toBe(1);
+  });
+
   test('a client that does not answer the ping is given up', async () => {
     await start({ keepalive: { intervalMs: 10_000, timeoutMs: 2_000 } });
     void call('/test.Echo/Never', [frame(Buffer.alloc(1))]);
