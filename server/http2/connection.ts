@@ -135,7 +135,8 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
    */
   takeOutput(): Uint8Array | undefined {
     const bytes = this.#sender.take();
-    if (this.outputBytes === 0) this.#controlQueued = 0;
+    // The peer is reading, although a long download may never leave the output empty.
+    this.#controlQueued = 0;
     return bytes;
   }
 

@@ -179,6 +179,21 @@ describe('harmless use that looks alike', () => {
     expect(rounds).toBe(20_000);
   });
 
+  it('a client that pings during a download that never lets the output run empty', () => {
+    const peer = Peer.opened({}, setting(4, 2 ** 31 - 1));
+    peer.send(frame(FrameType.windowUpdate, 0, 0, uint32(2 ** 31 - 70_000)));
+    peer.request(1, true);
+    const { stream } = peer.seen.get(1);
+    stream.sendHeaders(RESPONSE_HEADERS, false);
+    stream.sendData(new Uint8Array(64 << 20), true);
+    const rounds = endure(peer, 200, () => {
+      peer.send(...new Array(100).fill(PING));
+      peer.connection.takeOutput();
+      peer.connection.tick();
+    });
+    expect(rounds).toBe(200);
+  });
+
   it('requests given up after a second', () => {
     const peer = Peer.opened();
     const rounds = endure(peer, 20, (round) => {
