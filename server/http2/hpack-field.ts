@@ -91,19 +91,13 @@ function isLegalName(name: string): boolean {
   return name.length > 0;
 }
 
-/** No NUL, LF or CR; no space or tab at either end. */
+/** No NUL, LF or CR. RFC 9113 also forbids blanks at either end, but Go sends and accepts them. */
 function isLegalValue(value: string): boolean {
-  if (value.length === 0) return true;
-  if (isBlank(value.charCodeAt(0)) || isBlank(value.charCodeAt(value.length - 1))) return false;
   for (let i = 0; i < value.length; i++) {
     const octet = value.charCodeAt(i);
     if (octet === 0 || octet === 0x0a || octet === 0x0d) return false;
   }
   return true;
-}
-
-function isBlank(octet: number): boolean {
-  return octet === 0x20 || octet === 0x09;
 }
 
 /**

@@ -11,6 +11,7 @@ import type {
   HttpSink,
   HttpStreamBody,
 } from '../http/types.ts';
+import { HEADER_LIST_BYTES_MAX } from '../http2/limits.ts';
 import { Upload } from '../http2/upload.ts';
 import { type ConnectionContext, identifyPeer } from './connection-context.ts';
 import {
@@ -38,6 +39,7 @@ import { takeUpgrades } from './upgrade.ts';
 export function createHttp1Server(context: ConnectionContext, handler: HttpHandler): Server {
   const server = createServer(
     {
+      maxHeaderSize: HEADER_LIST_BYTES_MAX,
       headersTimeout: HTTP1_HEADERS_TIMEOUT_MS,
       requestTimeout: HTTP1_REQUEST_TIMEOUT_MS,
       keepAliveTimeout: HTTP1_KEEP_ALIVE_TIMEOUT_MS,

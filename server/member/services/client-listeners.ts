@@ -6,6 +6,7 @@ import type { EndpointUrl, ServerConfig } from '../../config/config.ts';
 import { createMetricsHandler } from '../../http/handler.ts';
 import { errorResponse } from '../../http/responses.ts';
 import type { HttpHandler } from '../../http/types.ts';
+import { HTTP_BODY_BYTES_MAX } from '../../listen/limits.ts';
 import { listen } from '../../listen/listen.ts';
 import type { Listeners, ListenHandlers, ListenOptions } from '../../listen/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
@@ -17,7 +18,10 @@ import { listenerSockets } from '../sockets/listener-sockets.ts';
 import { listenerTls } from '../sockets/listener-tls.ts';
 
 export function clientOptions({ config, logging }: EdgeContext): ListenOptions {
+  // Base64 adds a third, and the names of JSON's fields some more.
+  const httpBodyBytesMax = 2 * config.maxRequestBytes;
   return {
+    ...(httpBodyBytesMax > HTTP_BODY_BYTES_MAX && { httpBodyBytesMax }),
     logger: logging.logger('listen/listen.ts'),
     clock: SYSTEM_CLOCK,
     endpoint: 'client',

@@ -228,7 +228,6 @@ describe('requests that are malformed', () => {
     ['an empty name', [...good, ['', 'a']]],
     ['a control character in a name', [...good, ['a\x01', 'a']]],
     ['a line feed in a value', [...good, ['a', 'b\nc']]],
-    ['a blank before a value', [...good, ['a', ' b']]],
     ['a pseudo-header after a regular one', [...good.slice(0, 3), ['a', 'b'], [':authority', 'x']]],
     ['a pseudo-header twice', [...good, [':path', '/']]],
     ['an unknown pseudo-header', [...good, [':proto', 'x']]],
@@ -535,4 +534,10 @@ describe('the end', () => {
     expect(peer.closeCount).toBe(0);
     expect(peer.connection.closed).toBe(true);
   });
+});
+
+it("serves a request with blanks around a value, as Go's servers do", () => {
+  const peer = Peer.opened();
+  peer.request(1, true, [...UNARY_REQUEST, ['a', ' b ']]);
+  expect(peer.seen.has(1)).toBe(true);
 });

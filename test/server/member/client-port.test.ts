@@ -27,3 +27,14 @@ it.each([
   session.destroy();
   expect(reason).toBe(isLimited ? 'too_many_pings' : undefined);
 });
+
+it('JSON takes long headers, and a value as large as --max-request-bytes allows', async () => {
+  member = await ServerProcess.start(['--max-request-bytes=5000000']);
+  const value = Buffer.alloc(4_900_000).toString('base64');
+  const response = await fetch(`http://${member.endpoint}/v3/kv/put`, {
+    method: 'POST',
+    headers: { cookie: 'c'.repeat(30_000) },
+    body: JSON.stringify({ key: 'YQ==', value }),
+  });
+  expect(await response.text()).toContain('"revision":"2"');
+});
