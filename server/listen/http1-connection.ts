@@ -16,7 +16,7 @@ import type {
 } from '../http/types.ts';
 import { type ConnectionContext, identifyPeer, type PeerIdentity } from './connection-context.ts';
 import { askHandler, buildHttpRequest, hasNoBody, isStreamBody } from './http-message.ts';
-import { HTTP1_KEEP_ALIVE_TIMEOUT_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
+import { HTTP1_UNREAD_TIMEOUT_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
 import { PlainRequestReader } from './plain-request.ts';
 import { responseHead } from './response-head.ts';
 import type { ServedConnection } from './types.ts';
@@ -60,7 +60,7 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
       ['timeout', () => this.#idled()],
     ];
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
-    socket.setTimeout(HTTP1_KEEP_ALIVE_TIMEOUT_MS);
+    socket.setTimeout(HTTP1_UNREAD_TIMEOUT_MS);
   }
 
   /** The bytes the sniffer has already read. */
@@ -197,6 +197,6 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
   }
 
   #idled(): void {
-    if (this.#state === 'idle' || this.#state === 'unread') this.#socket.destroy();
+    if (this.#state === 'unread') this.#socket.destroy();
   }
 }

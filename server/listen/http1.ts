@@ -25,12 +25,7 @@ import {
   nodeHeaders,
   TOO_LARGE,
 } from './http-message.ts';
-import {
-  HTTP1_HEADERS_TIMEOUT_MS,
-  HTTP1_KEEP_ALIVE_TIMEOUT_MS,
-  HTTP1_POLL_INTERVAL_MS,
-  HTTP1_REQUEST_TIMEOUT_MS,
-} from './limits.ts';
+import { HTTP1_HEADERS_TIMEOUT_MS, HTTP1_POLL_INTERVAL_MS } from './limits.ts';
 import { printAddress } from './listen-url.ts';
 import { titleCase } from './response-head.ts';
 import { takeUpgrades } from './upgrade.ts';
@@ -41,8 +36,9 @@ export function createHttp1Server(context: ConnectionContext, handler: HttpHandl
     {
       maxHeaderSize: HEADER_LIST_BYTES_MAX,
       headersTimeout: HTTP1_HEADERS_TIMEOUT_MS,
-      requestTimeout: HTTP1_REQUEST_TIMEOUT_MS,
-      keepAliveTimeout: HTTP1_KEEP_ALIVE_TIMEOUT_MS,
+      // As in etcd. The pool of requests bounds slow bodies, and TCP keepalive finds dead peers.
+      requestTimeout: 0,
+      keepAliveTimeout: 0,
       connectionsCheckingInterval: HTTP1_POLL_INTERVAL_MS,
     },
     (request, response) => new Http1Exchange(context, handler, request, response).start(),

@@ -1,10 +1,10 @@
 // Limits and timeouts of sockets and listeners.
 
 /**
- * A new connection must show its first bytes by then. Generous: some clients dial ahead of their
- * first request.
+ * A new connection must show its first bytes by then; some clients dial long before their first
+ * request. etcd: server/embed/serve.go ReadHeaderTimeout.
  */
-export const FIRST_BYTES_TIMEOUT_MS: number = 60_000;
+export const FIRST_BYTES_TIMEOUT_MS: number = 300_000;
 
 /** etcd: client/pkg/transport: TLS handshakes that take longer are dropped. */
 export const TLS_HANDSHAKE_TIMEOUT_MS: number = 10_000;
@@ -12,14 +12,8 @@ export const TLS_HANDSHAKE_TIMEOUT_MS: number = 10_000;
 /** HTTP/1.1: time for the whole header of one request, against slow senders. */
 export const HTTP1_HEADERS_TIMEOUT_MS: number = 30_000;
 
-/** HTTP/1.1: time for header and body of one request. */
-export const HTTP1_REQUEST_TIMEOUT_MS: number = 120_000;
-
-/**
- * HTTP/1.1: idle connections are kept this long: above a scraper's usual minute between two
- * requests.
- */
-export const HTTP1_KEEP_ALIVE_TIMEOUT_MS: number = 180_000;
+/** HTTP/1.1: how long a response is kept for a client that reads none of it. */
+export const HTTP1_UNREAD_TIMEOUT_MS: number = 180_000;
 
 /**
  * HTTP/1.1: a longer head is read by node:http, which knows when it is too long. Tokens and cookies

@@ -9,7 +9,6 @@ import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
-import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import type {
   HttpBodyParts,
   HttpExchange,
@@ -22,7 +21,6 @@ import type {
 import { Upload } from '../http2/upload.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import { askHandler, buildHttpRequest, isStreamBody, nodeHeaders } from './http-message.ts';
-import { HTTP1_REQUEST_TIMEOUT_MS } from './limits.ts';
 
 const NORMAL_CLOSURE = 1000;
 const LINE_FEED = '\n';
@@ -41,7 +39,6 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   readonly #socket: WebSocket;
   readonly #upgraded: UpgradedRequest;
   readonly #waiting: ByteQueue = new ByteQueue();
-  #timer: NodeJS.Timeout | undefined = undefined;
   #isAsked = false;
   #isAnswered = false;
   #isOver = false;
@@ -63,7 +60,6 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
 
   start(): void {
     this.#countUnfinished();
-    this.#timer = setTimeout(() => this.#socket.terminate(), HTTP1_REQUEST_TIMEOUT_MS);
     // Messages are Buffers by default.
     this.#socket.on('message', (message) => this.#take(message as Buffer));
     // The "close" handler cleans up.
@@ -96,7 +92,6 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   #take(message: Buffer): void {
     if (!this.#isAsked) {
       this.#isAsked = true;
-      clearTimeout(this.#timer);
       this.#ask(message);
       return;
     }
@@ -154,7 +149,6 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   }
 
   #closed(): void {
-    clearTimeout(this.#timer);
     if (this.#isOver) return;
     this.#isOver = true;
     if (this.#isAnswered) this.#body?.onAborted();

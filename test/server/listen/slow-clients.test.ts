@@ -15,6 +15,7 @@ vi.mock('../../../server/listen/limits.ts', async (original) => ({
   ...(await original<object>()),
   TLS_HANDSHAKE_TIMEOUT_MS: 200,
   HTTP1_HEADERS_TIMEOUT_MS: 200,
+  HTTP1_UNREAD_TIMEOUT_MS: 50,
   HTTP1_POLL_INTERVAL_MS: 20,
 }));
 
@@ -63,4 +64,21 @@ test('a request whose head never ends is dropped', async () => {
   const options = { logger: memoryLogger().logger, clock: SYSTEM_CLOCK };
   listeners = await listen(['http://127.0.0.1:0'], { http: TELLING_HANDLER }, options);
   expect(await isDropped('GET /health HTTP/1.1\r\nX: ', 'x')).toBe(true);
+});
+
+test.each([
+  ['is idle', 'GET /a HTTP/1.1\r\nHost: x\r\n\r\n', ''],
+  ['is idle in node:http', 'HEAD /a HTTP/1.1\r\nHost: x\r\n\r\n', ''],
+  ['sends its body slowly', 'POST /a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n', 'x'],
+])('a client that %s outlasts one whose head never ends', async (_, first, rest) => {
+  const options = { logger: memoryLogger().logger, clock: SYSTEM_CLOCK };
+  listeners = await listen(['http://127.0.0.1:0'], { http: TELLING_HANDLER }, options);
+  const socket = createConnection(portOf(listeners.urls[0]), '127.0.0.1');
+  const answers = socket.toArray();
+  socket.write(first);
+  await isDropped('GET /health HTTP/1.1\r\nX: ', 'x');
+  socket.write(`${rest}GET /last HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`);
+  const text = (await answers).join('');
+  expect(text).toContain('/last');
+  expect(text).not.toContain('Keep-Alive: timeout');
 });
