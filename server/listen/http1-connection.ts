@@ -56,10 +56,12 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
     this.#listeners = [
       ['data', (chunk) => this.#receive(chunk)],
       ['drain', () => this.#drained()],
+      ['end', () => this.#halfClosed()],
       ['close', () => this.#closed()],
       ['timeout', () => this.#idled()],
     ];
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
+    socket.allowHalfOpen = true;
     socket.setTimeout(HTTP1_UNREAD_TIMEOUT_MS);
   }
 
@@ -189,6 +191,12 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
   #drained(): void {
     if (this.#state === 'unread') this.#goOn();
     else this.#streamBody?.onDrain();
+  }
+
+  /** As in Go, that cancels a call, but a probe such as `nc` still gets its answer. */
+  #halfClosed(): void {
+    if (this.#state === 'asked' && this.onGone === undefined) this.drain();
+    else this.#socket.end();
   }
 
   #closed(): void {

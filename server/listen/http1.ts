@@ -43,6 +43,8 @@ export function createHttp1Server(context: ConnectionContext, handler: HttpHandl
     },
     (request, response) => new Http1Exchange(context, handler, request, response).start(),
   );
+  // Leaves a half-closed connection to Http1Exchange. node:http has no option for this property.
+  Object.assign(server, { httpAllowHalfOpen: true });
   takeUpgrades(server, context, handler);
   prepareFedServer(server);
   return server;
@@ -162,6 +164,18 @@ class Http1Exchange implements HttpSink, HttpExchange {
     this.#upload.release();
     const request = buildHttpRequest(parts, identifyPeer(this.#request.socket), this);
     askHandler(this.#handler, request, this.#context.logger, (response) => this.#respond(response));
+    this.#cancelOnHalfClose();
+  }
+
+  /** As in Go, the end of the client's input cancels a call, but a probe still gets its answer. */
+  #cancelOnHalfClose(): void {
+    const { socket } = this.#request;
+    const cancel = (): void => {
+      if (this.onGone !== undefined || this.#streamBody !== undefined) socket.end();
+    };
+    if (socket.readableEnded) cancel();
+    socket.once('end', cancel);
+    this.#response.once('close', () => socket.removeListener('end', cancel));
   }
 
   #respond(response: HttpResponse): void {

@@ -95,6 +95,25 @@ test('a flood of canceled requests is read slowly, but to its end', async () => 
   expect(performance.now() - startMs).toBeGreaterThan(2000);
 });
 
+describe.each(['1.1', '1.0'])('a client of HTTP/%s that closes its sending side', (version) => {
+  const request = `GET /health HTTP/${version}\r\nHost: x\r\n\r\n`;
+
+  test('gets an answer that is ready only afterwards', async () => {
+    let ended: Promise<unknown>;
+    const onAccepted = (socket) => (ended = once(socket, 'end'));
+    const http = (...asked) => ended.then(() => setImmediate(TELLING_HANDLER, ...asked));
+    const socket = await dial(await start(undefined, { http }, { onAccepted }));
+    expect((await socket.end(request).toArray()).join('')).toContain('200 OK');
+  });
+
+  test('cancels a call that waits', async () => {
+    let isGone = false;
+    const http = ({ exchange }) => (exchange.onGone = () => (isGone = true));
+    (await dial(await start(undefined, { http }))).end(request);
+    await expect.poll(() => isGone).toBe(true);
+  });
+});
+
 describe('one port', () => {
   test('of 0.0.0.0 is there for IPv6 too, as etcd has it', async () => {
     const listeners = await start(['http://0.0.0.0:0']);
