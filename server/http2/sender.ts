@@ -151,7 +151,8 @@ export class Sender implements StreamSender, QueueHost {
 
   sendHeaders(stream: Stream, fields: readonly HeaderField[], endStream: boolean): void {
     if (isOver(stream)) return;
-    stream.advance(Body.open);
+    const isInterim = fields[0]?.[1] === '100';
+    if (!isInterim) stream.advance(Body.open);
     this.#writeHeaders(stream, fields, endStream);
     this.wrote();
     if (endStream && !stream.closed) this.#endLocal(stream);

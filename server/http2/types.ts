@@ -75,8 +75,8 @@ export interface ServerStream {
   /** Lets the peer send `sizeBytes` in all without waiting. */
   growWindow(sizeBytes: number): void;
   /**
-   * Response headers; once, before any data. The encoding of `constantFields`, here and below, is
-   * remembered.
+   * Response headers; once, before any data, apart from a status 100 ahead of them. The encoding of
+   * `constantFields`, here and below, is remembered.
    */
   sendHeaders(fields: readonly HeaderField[], endStream: boolean): void;
   /** Queues body bytes, kept unchanged by the caller; false asks the caller to wait for onDrain. */

@@ -245,6 +245,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     const peer = { identity: this.#identity, client: this.#session.client };
     const exchange = new H2HttpExchange(this.#context, peer, stream, head);
     if (endStream) exchange.onEnd();
+    else exchange.expectBody();
     return exchange;
   }
 }

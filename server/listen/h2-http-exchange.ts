@@ -65,6 +65,12 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     this.#upload = new Upload(context.pools, owner, () => this.#refuse(EVICTED));
   }
 
+  /** Called if the request has a body, before any of it arrives. */
+  expectBody(): void {
+    if (this.#field('expect')?.toLowerCase() === '100-continue')
+      this.#stream.sendHeaders([[':status', '100']], false);
+  }
+
   onData(bytes: Uint8Array, endStream: boolean): void {
     this.#stream.consumed(bytes.length);
     if (this.#asked) return;
@@ -85,7 +91,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     if (this.#upload.hasClaim || this.#asked) return;
     const stream = this.#stream;
     const { httpBodyBytesMax } = this.#context;
-    const sizeBytes = Number(this.#head.fields.find(([name]) => name === 'content-length')?.[1]);
+    const sizeBytes = Number(this.#field('content-length'));
     if (!isLargeBody(sizeBytes, httpBodyBytesMax)) {
       stream.growWindow(STREAM_WINDOW_BYTES);
       return;
@@ -93,6 +99,10 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     stream.beginMessage(sizeBytes);
     const open = (): void => stream.growWindow(httpBodyBytesMax);
     if (this.#upload.claim(this.#client, sizeBytes, open)) open();
+  }
+
+  #field(wanted: string): string | undefined {
+    return this.#head.fields.find(([name]) => name === wanted)?.[1];
   }
 
   #refuse(response: HttpResponse): void {

@@ -114,6 +114,14 @@ describe.each(['1.1', '1.0'])('a client of HTTP/%s that closes its sending side'
   });
 });
 
+test('a client of HTTP/2 that expects a status 100 gets it', async () => {
+  const session = connect2((await start()).urls[0]);
+  cleanups.push(() => session.destroy());
+  const stream = session.request({ ':method': 'POST', ':path': '/a', expect: '100-continue' });
+  await once(stream, 'continue');
+  expect((await stream.end('body').toArray()).join('')).toContain(btoa('body'));
+});
+
 describe('one port', () => {
   test('of 0.0.0.0 is there for IPv6 too, as etcd has it', async () => {
     const listeners = await start(['http://0.0.0.0:0']);
