@@ -24,7 +24,8 @@ export class AccessControl {
   /** Returns an error response, or undefined if the request is allowed. */
   refuse(request: HttpRequest, path: string): HttpResponse | undefined {
     // Browsers send no preflight for WebSockets, so a page of any origin can open one.
-    if (request.parts !== undefined && !this.#isKnownOrigin(request)) {
+    const isWebSocket = request.parts !== undefined && request.headers['upgrade'] !== undefined;
+    if (isWebSocket && !this.#isKnownOrigin(request)) {
       return errorResponse(403, 'origin not allowed');
     }
     if (!request.secure) {

@@ -21,11 +21,11 @@ export interface HttpRequest {
   readonly clientCommonName?: string;
   /** For handlers whose answer may take long; absent where a test makes its own request. */
   readonly exchange?: HttpExchange;
-  /** Further input after `body`. WebSockets only. */
+  /** Further input after `body`: of a WebSocket, or of a JSON stream over HTTP/2. */
   readonly parts?: HttpBodyParts;
 }
 
-/** The rest of a body that continues until the connection closes. */
+/** The rest of a body that continues while the response is sent. */
 export interface HttpBodyParts {
   /** Requests the next part. Calling it again replaces the listener. */
   next(listener: HttpPartListener): void;
@@ -33,6 +33,8 @@ export interface HttpBodyParts {
 
 export interface HttpPartListener {
   onPart(bytes: Uint8Array): void;
+  /** No further part comes. A WebSocket's body never ends. */
+  onEnd(): void;
 }
 
 /** Lets a handler observe a pending request. */

@@ -1,5 +1,5 @@
 // Serves a non-gRPC request over HTTP/2 (/health, /version, the JSON gateway): buffers the body up
-// to the limit, calls the handler and sends the response.
+// to the limit, calls the handler and sends the response. A JSON stream is handled as it arrives.
 
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
@@ -25,6 +25,7 @@ import {
   isStreamBody,
   TOO_LARGE,
 } from './http-message.ts';
+import { OPEN_BODY_PATHS, OpenBody } from './open-body.ts';
 
 /** Fields that HTTP/2 forbids in a response (RFC 9113 section 8.2.2) or that are ours to set. */
 const DROPPED_FIELDS: ReadonlySet<string> = new Set([
@@ -44,6 +45,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   readonly #body: ByteQueue = new ByteQueue();
   readonly #client: Client;
   readonly #upload: Upload;
+  #openBody: OpenBody | undefined = undefined;
   #asked = false;
   #answered = false;
   #gone = false;
@@ -69,19 +71,25 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   expectBody(): void {
     if (this.#field('expect')?.toLowerCase() === '100-continue')
       this.#stream.sendHeaders([[':status', '100']], false);
+    if (!OPEN_BODY_PATHS.test(this.#head.path) || this.#field('content-length') !== undefined)
+      return;
+    const body: OpenBody = new OpenBody(() => this.#upload.hold(body.sizeBytes));
+    this.#openBody = body;
+    this.#ask();
   }
 
   onData(bytes: Uint8Array, endStream: boolean): void {
     this.#stream.consumed(bytes.length);
-    if (this.#asked) return;
-    if (this.#body.sizeBytes + bytes.length > this.#context.httpBodyBytesMax) {
+    if (this.#asked && this.#openBody === undefined) return;
+    const body = this.#openBody ?? this.#body;
+    if (body.sizeBytes + bytes.length > this.#context.httpBodyBytesMax) {
       this.#refuse(TOO_LARGE);
       return;
     }
-    this.#body.push(bytes);
+    body.push(bytes);
     if (endStream) this.onEnd();
     else {
-      this.#upload.hold(this.#body.sizeBytes, bytes.length);
+      this.#upload.hold(body.sizeBytes, bytes.length);
       this.#pace();
     }
   }
@@ -106,14 +114,31 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   #refuse(response: HttpResponse): void {
-    this.#body.clear();
-    this.#upload.release();
+    if (this.#openBody !== undefined) {
+      // The handler is running, and may have begun its response.
+      this.abort();
+      this.onAborted();
+      return;
+    }
     this.#asked = true;
     this.#respond(response);
   }
 
+  /** Nothing more is sent, and the rest of the body is not needed. */
+  #finish(): void {
+    this.#gone = true;
+    this.#body.clear();
+    this.#openBody?.clear();
+    this.#openBody = undefined;
+    this.#upload.release();
+  }
+
   onEnd(): void {
-    if (this.#asked) return;
+    this.#openBody?.end();
+    if (!this.#asked) this.#ask();
+  }
+
+  #ask(): void {
     this.#asked = true;
     this.#upload.release();
     this.#stream.endMessage();
@@ -126,13 +151,13 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
       body: this.#body.view(),
     };
     this.#body.clear();
-    const request = buildHttpRequest(parts, this.#identity, this);
+    const whole = buildHttpRequest(parts, this.#identity, this);
+    const request = this.#openBody === undefined ? whole : { ...whole, parts: this.#openBody };
     askHandler(http, request, this.#context.logger, (response) => this.#respond(response));
   }
 
   onAborted(): void {
-    this.#upload.release();
-    this.#gone = true;
+    this.#finish();
     if (this.#answered) this.#streamBody?.onAborted();
     else this.onGone?.();
   }
@@ -148,12 +173,12 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
 
   end(): void {
     if (this.#gone) return;
-    this.#gone = true;
+    this.#finish();
     this.#stream.sendData(new Uint8Array(0), true);
   }
 
   abort(): void {
-    this.#gone = true;
+    this.#finish();
     this.#stream.reset(ErrorCode.internalError);
   }
 
@@ -171,7 +196,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   #sendWhole(fields: HeaderField[], status: number, body: Uint8Array): void {
-    this.#gone = true;
+    this.#finish();
     fields.push(['content-length', String(body.length)]);
     const empty = body.length === 0 || hasNoBody(this.#head.method, status);
     this.#stream.sendHeaders(fields, empty);

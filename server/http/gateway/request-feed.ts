@@ -36,16 +36,12 @@ export class RequestFeed implements HttpPartListener {
 
   /** Sends until the handler applies backpressure. Called again when it has caught up. */
   send(): void {
-    const { call, parts } = this.#options;
+    const { parts } = this.#options;
     for (let i = 0; i < MESSAGES_PER_TURN && !this.#isOver; i++) {
       this.#at = skipBlanks(this.#body, this.#at, this.#body.length);
       if (this.#at === this.#body.length) {
-        if (parts !== undefined) {
-          parts.next(this);
-          return;
-        }
-        this.#isOver = true;
-        call.end();
+        if (parts === undefined) this.onEnd();
+        else parts.next(this);
         return;
       }
       if (!this.#sendNext()) return;
@@ -62,6 +58,12 @@ export class RequestFeed implements HttpPartListener {
     this.#body = bytes;
     this.#at = 0;
     this.send();
+  }
+
+  onEnd(): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#options.call.end();
   }
 
   stop(): void {

@@ -2,8 +2,10 @@
 // and says what etcd's gateway says. Method: a listening server with handlers that the test
 // answers for, and plain HTTP. A failure means scripts that get other answers, or calls that go on
 // without anybody who waits for them.
+import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { connect } from 'node:http2';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { GrpcStatus } from '../../../lib/base/errors.ts';
 import * as rpc from '../../../lib/proto/gen/rpc.ts';
@@ -497,5 +499,40 @@ describe('the gate', () => {
     expect(admitted).toEqual([]);
     gateway.serve();
     expect((await waiting).body).toBe(PRINTED);
+  });
+});
+
+describe('a stream over HTTP/2 whose body stays open', () => {
+  const create = (key: string) => `{"ignored":"}\\"}\\\\","create_request":{"key":"${btoa(key)}"}}`;
+
+  function open() {
+    const session = connect(`http://127.0.0.1:${port}`).on('error', () => undefined);
+    onTestFinished(() => session.destroy());
+    return session
+      .request({ ':method': 'POST', ':path': '/v3/watch' })
+      .on('error', () => undefined);
+  }
+
+  it('is served request by request, wherever its frames end', async () => {
+    const stream = open();
+    for (const character of create('a')) await new Promise((done) => stream.write(character, done));
+    await until(() => watches[0]?.keys.length === 1);
+    watches[0].call.sendBytes(rpc.encodeWatchResponse(rpc.createWatchResponse({ created: true })));
+    expect(`${await once(stream, 'data')}`).toContain('"created":true');
+    expect(watches[0].isHalfClosed).toBe(false);
+    stream.end(`${create('b')}\n${create('c')}`);
+    await until(() => watches[0].isHalfClosed);
+    expect(watches[0].keys).toEqual(['a', 'b', 'c']);
+  });
+
+  it('is refused if it ends within its first request', async () => {
+    const [headers] = await once(open().end('{"create'), 'response');
+    expect(headers[':status']).toBe(400);
+  });
+
+  it('is canceled by a request that is too large', async () => {
+    open().write(`${create('a')}{"a":"${'x'.repeat(5 << 20)}`);
+    await until(() => cancelled.length > 0);
+    expect(watches[0].keys).toEqual(['a']);
   });
 });

@@ -322,7 +322,7 @@ describe('access', () => {
   it('refuses WebSockets of pages with other origins', () => {
     const parts = { next: () => undefined };
     const open = (origin: string): number =>
-      ask('/health', { parts, headers: { host: 'x', origin } }).status;
+      ask('/health', { parts, headers: { host: 'x', upgrade: 'websocket', origin } }).status;
     expect(open('http://b')).toBe(200);
     options = { ...OPEN, cors: ['http://a'] };
     expect(open('http://a')).toBe(200);
