@@ -67,16 +67,22 @@ var lasting = map[string]func(caller) func() error{
 		must(0, next(changes))
 		return func() error { return next(changes) }
 	},
-	// The lease outlasts the outage, in which a renewal is due.
+	// The lease outlasts the outage. A second one then shows that the stream works again.
 	"KeepAlive": func(c caller) func() error {
-		lease := must(c.Grant(c.ctx, 36)).ID
+		lease := must(c.Grant(c.ctx, 600)).ID
 		renewals, ended := must(c.KeepAlive(c.ctx, lease)), make(chan struct{})
 		go func() {
 			for range renewals {
 			}
 			close(ended)
 		}()
-		return func() error { return checkOpen(ended) }
+		second := must(c.Grant(c.ctx, 600)).ID
+		return func() error {
+			if _, isOpen := <-must(c.KeepAlive(c.ctx, second)); !isOpen {
+				return errEnded
+			}
+			return checkOpen(ended)
+		}
 	},
 	"session of 5 s":  session(5),
 	"session of 10 s": session(10),
