@@ -22,6 +22,8 @@ export interface PublishedStatus {
   readonly backlog: readonly (readonly [index: number, sizeBytes: number])[];
   readonly memberIds: readonly unknown[];
   readonly followerIds: readonly unknown[];
+  /** The members to which a leader has no connection. Empty for releases up to 0.5.0. */
+  readonly lostIds: readonly unknown[];
   readonly corruptIds: readonly unknown[];
   /** Undefined for releases up to 0.3.0. */
   readonly report: MemberReport | undefined;
@@ -49,6 +51,7 @@ export function readStatus(sent: Readonly<Record<string, unknown>>): PublishedSt
       .map(([index, bytes]) => [Number(index), Number(bytes)]),
     memberIds: listOf(sent['memberIds']),
     followerIds: listOf(sent['followerIds']),
+    lostIds: listOf(sent['lostIds']),
     corruptIds: listOf(sent['corruptIds']),
     report,
   };

@@ -139,7 +139,9 @@ export class RunningServer {
       halt: ({ node }) => node.halt(),
     });
     const leases = createLeaseAccess(member, () => links.leader);
-    const ports = createPeerPorts(member, leases, logging.logger('member/peers/peer-ports.ts'));
+    const isConnected = (id: bigint): boolean => links.activeSinceMs(id) !== undefined;
+    const portLogger = logging.logger('member/peers/peer-ports.ts');
+    const ports = createPeerPorts(member, leases, isConnected, portLogger);
     const onRemoved = (): void => this.#onRemoved('known');
     const links: MemberLinks = edges.connect(member, { ...ports, leases, onRemoved });
     const survey = createPeerSurvey(member, edges.repairPeers);

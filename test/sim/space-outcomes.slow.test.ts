@@ -48,8 +48,8 @@ it('a shortage of space has the recorded outcomes', () => {
   expect(table).toBe(readFileSync(FILE, 'utf8'));
 });
 
-it("a full member gives its vote wherever it would serve in etcd's mode", () => {
-  const worse = played.filter(({ ours, control }) => control.member === 'serves' && !ours.reads);
+it("reads work beside a full member wherever they do in etcd's mode", () => {
+  const worse = played.filter(({ ours, control }) => control.reads && !ours.reads);
   expect(worse).toEqual([]);
 });
 

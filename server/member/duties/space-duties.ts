@@ -20,7 +20,6 @@ import {
   type SpacePlan,
   type Spare,
 } from '../../node/space/plan-space.ts';
-import { COPY_FREE_BYTES_MIN } from '../../storage/limits.ts';
 import {
   HURRIED_SPACE_LEVEL,
   HURRIED_SPACE_POLL_MS,
@@ -161,7 +160,10 @@ class SpaceDuties {
       survey.refresh(id);
       answers.set(id, survey.statusOf(id));
     }
-    for (const id of newestOf(answers)?.followerIds ?? []) this.#lastActiveMs.set(id, this.#nowMs);
+    const { followerIds = [], lostIds = [] } = newestOf(answers) ?? {};
+    for (const id of followerIds) this.#lastActiveMs.set(id, this.#nowMs);
+    // A leader without a quorum steps down within an election timeout or two, so do not wait.
+    for (const id of lostIds) this.#lastActiveMs.delete(id);
     return answers;
   }
 
@@ -279,12 +281,12 @@ function newestOf(answers: Answers): PublishedStatus | undefined {
 }
 
 function sourceOf({ storeBytes, backlog }: PublishedStatus, lastIndex: number): Source {
-  const catchUpBytes = bytesAfter(backlog, lastIndex);
-  if (catchUpBytes !== undefined)
-    return { storeBytes, catchUpBytes, snapshotNeedsBytes: undefined };
-  // A snapshot is written once, and must pass storage/rocks/room-check.ts.
-  const snapshotNeedsBytes = storeBytes + Math.min(storeBytes, COPY_FREE_BYTES_MIN);
-  return { storeBytes, catchUpBytes: storeBytes, snapshotNeedsBytes };
+  const entryBytes = bytesAfter(backlog, lastIndex);
+  return {
+    storeBytes,
+    catchUpBytes: entryBytes ?? storeBytes,
+    isSnapshot: entryBytes === undefined,
+  };
 }
 
 function fieldsOf({ store, log }: Disks): Record<string, number> {

@@ -22,14 +22,18 @@ const short = (text: string): string => text.slice(0, REPORTED_TEXT_LENGTH_MAX);
 
 type Surveyed = Pick<
   PublishedStatus,
-  'fitness' | 'space' | 'backlog' | 'memberIds' | 'followerIds'
+  'fitness' | 'space' | 'backlog' | 'memberIds' | 'followerIds' | 'lostIds'
 >;
 
-export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> & Surveyed {
+export function ownStatus(
+  member: Reporting,
+  isConnected?: (id: bigint) => boolean,
+): ReturnType<PeerNodePort['status']> & Surveyed {
   const { config, storage, alarms, raft, node, disk, archive } = member;
   const { stalledMs, damage, advice, lastRepairMs } = disk.status();
   // Only a leader lists members here. Its followers are those that it has heard from lately.
-  const { members } = raft.status();
+  const { members, id: localId } = raft.status();
+  const lost = members.filter(({ id }) => id !== localId && isConnected?.(id) === false);
   return {
     appliedIndex: node.appliedIndex,
     sizeBytes: storage.backend.sizeBytes(),
@@ -45,6 +49,7 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
     backlog: backlogOf(storage.log),
     memberIds: members.map(({ id }) => formatId(id)),
     followerIds: members.flatMap(({ id, recentActive }) => (recentActive ? formatId(id) : [])),
+    lostIds: lost.map(({ id }) => formatId(id)),
     report: {
       stalledMs,
       damage: short(damage),

@@ -31,12 +31,13 @@ import { ownStatus } from './own-status.ts';
 export function createPeerPorts(
   member: MemberParts,
   leases: LeaseAccess,
+  isConnected: (id: bigint) => boolean,
   logger: Logger,
 ): Pick<PeerPorts, 'raft' | 'snapshots' | 'node'> {
   return {
     raft: createRaftPort(member),
     snapshots: createSnapshotPort(member, logger),
-    node: createNodePort(member, leases),
+    node: createNodePort(member, leases, isConnected),
   };
 }
 
@@ -174,7 +175,11 @@ function releaseOnceFollowed(parts: MemberParts, id: bigint): void {
   });
 }
 
-function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort {
+function createNodePort(
+  member: MemberParts,
+  leases: LeaseAccess,
+  isConnected: (id: bigint) => boolean,
+): PeerNodePort {
   const { node, membership, changes, store } = member;
   const { clusterVersionMax } = member.config;
   // Both Go and etcd-ts leaders use this version. They do not raise the cluster version above it,
@@ -182,7 +187,7 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
   const etcdserver = clusterVersionMax === '' ? SERVER_VERSION : minorVersion(clusterVersionMax);
   return {
     members: () => membership.members(),
-    status: () => ownStatus(member),
+    status: () => ownStatus(member, isConnected),
     versions: () => ({
       etcdserver,
       etcdcluster: membership.clusterVersion ?? 'not_decided',

@@ -48,8 +48,7 @@ export interface Source {
   readonly storeBytes: number;
   /** The bytes that it would send this member. */
   readonly catchUpBytes: number;
-  /** If those are a snapshot, the free space that is needed to receive it. */
-  readonly snapshotNeedsBytes: number | undefined;
+  readonly isSnapshot: boolean;
 }
 
 export interface SpaceFacts {
@@ -129,8 +128,7 @@ function keepsRoom(facts: SpaceFacts, comingBytes: number): boolean {
 function mustStepBack(facts: SpaceFacts, comingBytes: number): boolean {
   const level = levelOf(facts.disks);
   if (level >= DISK_OUT_LEVEL) return false;
-  // Part of a snapshot may be on the disk already, and the transfer stops before that is full.
-  if (facts.source?.snapshotNeedsBytes !== undefined && holdsQuorum(facts)) return false;
+  if (holdsQuorum(facts) && survivesBacklog(facts)) return false;
   // NOSPACE does not stop entries that are already committed.
   if (facts.role !== 'leader' && caughtUpLevel(facts) < 0) return true;
   if (isNeeded(facts) || isAlarmed(facts)) return false;
@@ -154,11 +152,18 @@ function mayRejoin(facts: SpaceFacts): boolean {
   if (source === undefined) return levelOf(disks) >= 1;
   const levelAfter = caughtUpLevel(facts);
   // No margin is worth the quorum.
-  if (holdsQuorum(facts))
-    return levelAfter >= 0 || (source.snapshotNeedsBytes ?? Infinity) <= disks.store.freeBytes;
+  if (holdsQuorum(facts)) return survivesBacklog(facts);
   if (levelOf(disks) >= 1) return levelAfter >= 0;
   if (levelAfter >= DISK_REJOIN_LEVEL) return true;
   return levelAfter >= DISK_LAST_LEVEL && (willShrink(facts) || isNeeded(facts));
+}
+
+/**
+ * Entries that do not fit end the member. A snapshot that does not fit only fails, and the member
+ * still answers the heartbeats that reads need.
+ */
+function survivesBacklog(facts: SpaceFacts): boolean {
+  return facts.source?.isSnapshot === true || caughtUpLevel(facts) >= 0;
 }
 
 /** The level after the backlog. Entries are written twice, to the log and to the store. */

@@ -39,7 +39,7 @@ const others = peers('room', 'room');
 const shrunk = (catchUpBytes) => ({ ...others, source: { storeBytes: 20, catchUpBytes } });
 const backlog = (catchUpBytes) => ({ source: { storeBytes: 500, catchUpBytes } });
 const snapshot = {
-  source: { storeBytes: 30, catchUpBytes: 30, snapshotNeedsBytes: 45 },
+  source: { storeBytes: 30, catchUpBytes: 30, isSnapshot: true },
   storeBytes: 30,
 };
 const history = (garbageBytes, reclaiming = 'idle') => ({
@@ -163,7 +163,7 @@ describe('a member of a cluster', () => {
       [free(45), oneAbsent, out, snapshot],
       'short raise',
     ],
-    ['a snapshot that does not fit', [free(44), oneAbsent, out, snapshot], 'out'],
+    ['a snapshot that does not fit', [free(20), oneAbsent, out, snapshot], 'short raise'],
     ['a snapshot that is arriving', [free(20), oneAbsent, own, snapshot], 'short'],
     ['the same once the quorum is back', [free(20), others, own, snapshot], 'out'],
     ['its reserve, but a larger backlog', [free(110), oneAbsent, out, backlog(60)], 'out'],
