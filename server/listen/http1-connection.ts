@@ -132,6 +132,8 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
   #respond(response: HttpResponse): void {
     const socket = this.#socket;
     if (socket.destroyed) return;
+    // It refers to the whole response, which an idle connection must not keep.
+    this.onGone = undefined;
     const { body, status } = response;
     const wallMs = this.#options.context.clock.wallMs();
     if (isStreamBody(body)) {
