@@ -25,6 +25,8 @@ type Room = { readonly freeBytes: number; readonly reserveBytes: number };
 export interface DataSpace {
   /** `store` and `log` are one object if they are on one file system. */
   disks(): Promise<{ readonly store: Room; readonly log: Room }>;
+  /** The size of the table that writing `moreBytes` would make the store flush, or 0. */
+  flushBytesAfter(moreBytes: number): number;
   asideBytes(): Promise<number>;
   dropAside(): Promise<void>;
 }
@@ -36,6 +38,10 @@ export async function dataSpace(backend: RocksBackend, paths: DataPaths): Promis
       const store = storeRoom(backend, await diskSpaceOf(paths.rocks));
       const log = isShared ? store : roomOf(await diskSpaceOf(paths.wal), LOG_RESERVE_BYTES);
       return { store, log };
+    },
+    flushBytesAfter: (moreBytes) => {
+      const { flushBytes, state } = backend.liveGeneration;
+      return state.memtableBytes() + moreBytes >= flushBytes ? flushBytes : 0;
     },
     asideBytes: async () => {
       let sizeBytes = 0;

@@ -55,6 +55,7 @@ export class SimVolume {
         const store = { freeBytes: this.freeBytes, reserveBytes: this.reserveBytes };
         return { store, log: store };
       },
+      flushBytesAfter: () => 0,
       asideBytes: async () => 0,
       dropAside: async () => undefined,
     };

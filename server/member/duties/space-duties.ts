@@ -144,6 +144,7 @@ class SpaceDuties {
       role: node.isLeader ? 'leader' : membership.isLocalLearner() ? 'learner' : 'voter',
       state: disk.space,
       alarmedIds: alarms.list(AlarmType.nospace).map(({ memberId }) => memberId),
+      flushBytesAfter: (moreBytes) => storage.space?.flushBytesAfter(moreBytes) ?? 0,
       ...this.#peerFacts(answers),
     };
   }

@@ -76,6 +76,8 @@ export interface SpaceFacts {
   readonly alarmedIds: readonly bigint[];
   readonly peers: readonly PeerSpace[];
   readonly source: Source | undefined;
+  /** The size of the table that writing `moreBytes` would make the store flush, or 0. */
+  readonly flushBytesAfter: (moreBytes: number) => number;
 }
 
 export type AlarmStep = { readonly kind: 'raise' | 'clear'; readonly memberId: bigint } | undefined;
@@ -163,7 +165,12 @@ function mayRejoin(facts: SpaceFacts): boolean {
  * still answers the heartbeats that reads need.
  */
 function survivesBacklog(facts: SpaceFacts): boolean {
-  return facts.source?.isSnapshot === true || caughtUpLevel(facts) >= 0;
+  const { catchUpBytes = 0, isSnapshot = false } = facts.source ?? {};
+  const levelAfter = caughtUpLevel(facts);
+  if (isSnapshot || levelAfter >= DISK_LAST_LEVEL) return true;
+  // A few entries can fill the memtable, whose flush takes far more than they do.
+  const neededBytes = 2 * catchUpBytes + facts.flushBytesAfter(catchUpBytes);
+  return levelAfter >= 0 && diskLevel(facts.disks.store, -neededBytes) >= 0;
 }
 
 /** The level after the backlog. Entries are written twice, to the log and to the store. */

@@ -20,6 +20,7 @@ const ROOMY = {
   isGuarded: true,
   garbageBytes: 0,
   reclaimNeedsBytes: () => 30,
+  flushBytesAfter: () => 0,
   reclaiming: 'idle',
   isSending: false,
   inUseBytes: 500,
@@ -48,6 +49,7 @@ const history = (garbageBytes, reclaiming = 'idle') => ({
   reclaiming,
 });
 const fullLog = { disks: { store: free(90).disks.store, log: free(40).disks.log } };
+const flush = (sizeBytes) => ({ flushBytesAfter: () => sizeBytes });
 const oneAbsent = peers('room', 'absent');
 
 function planned(changes) {
@@ -158,6 +160,8 @@ describe('a member of a cluster', () => {
     ['the same and an unknown backlog', [free(49), oneAbsent, out, { source: undefined }], 'out'],
     ['a dead member, and a backlog that just fits', [free(20), oneAbsent, out], 'short raise'],
     ['the same backlog while two serve', [free(20), peers('room', 'short'), out], 'out'],
+    ['a backlog whose flush does not fit', [free(25), oneAbsent, out, flush(6)], 'out'],
+    ['a backlog whose flush fits', [free(25), oneAbsent, out, flush(5)], 'short raise'],
     [
       'a dead member, and a snapshot that fits',
       [free(45), oneAbsent, out, snapshot],
