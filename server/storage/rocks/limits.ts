@@ -18,6 +18,9 @@ export const MEMTABLES_PER_FLUSH = 2;
 export const SMALL_DISK_BYTES_MAX: number = 1800 * 1024 * 1024;
 export const FLUSHES_PER_SMALL_DISK = 64;
 
+/** RocksDB sets aside a little more than a flush for each of two logs and a table. */
+export const PREALLOCATED_FLUSHES = 4;
+
 /** The preset's tables are a quarter of a flush; smaller ones would be too many open files. */
 export const FLUSH_BYTES_MIN: number = 4 * 1024 * 1024;
 

@@ -9,7 +9,7 @@
 import path from 'node:path';
 import type { ColumnOptions, OpenOptions } from '@nxtedition/rocksdb/binding.js';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
-import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
+import { type DiskSpace, diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import {
   BACKGROUND_JOBS,
@@ -18,6 +18,7 @@ import {
   FLUSHES_PER_SMALL_DISK,
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
+  PREALLOCATED_FLUSHES,
   SMALL_DISK_BYTES_MAX,
   STEP_DISK_FRACTION,
   STEP_FLUSHES,
@@ -32,6 +33,12 @@ export function flushBytesOn(directory: string, wantedBytes: number): number {
   if (diskBytes === 0 || diskBytes > SMALL_DISK_BYTES_MAX) return wantedBytes;
   const fittingBytes = Math.max(FLUSH_BYTES_MIN, Math.floor(diskBytes / FLUSHES_PER_SMALL_DISK));
   return Math.min(wantedBytes, fittingBytes);
+}
+
+/** Lowers the size of a flush for a generation that is built on a nearly full disk. */
+export function flushBytesWithin(space: DiskSpace, wantedBytes: number): number {
+  const fits = space.totalBytes === 0 || space.freeBytes >= PREALLOCATED_FLUSHES * wantedBytes;
+  return fits ? wantedBytes : Math.min(wantedBytes, FLUSH_BYTES_MIN);
 }
 
 /**

@@ -15,6 +15,7 @@ import path from 'node:path';
 import type { StoreCompression } from '../../../../lib/base/backend.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
+import { diskSpaceOf } from '../../../../lib/process/disk-space.ts';
 import { makeDirectories, replaceFile, syncFile } from '../../../../lib/process/durable-files.ts';
 import { codeOf, lockedError, StoreOpenError } from '../errors.ts';
 import { isMarkedCompressed, markCompressed } from '../generations/compression.ts';
@@ -26,6 +27,7 @@ import {
   parsePointer,
   writePointer,
 } from '../generations/pointer.ts';
+import { flushBytesWithin } from '../generations/tuning.ts';
 import { removeInPieces } from '../writeback/space-release.ts';
 import { type GenerationVerdict, inspectGeneration } from './inspect-generation.ts';
 import type { LastWrites } from './last-writes.ts';
@@ -110,7 +112,12 @@ export class GenerationDirectory {
     try {
       if (pays || isMarkedCompressed(this.#pathOf(this.#liveNumber)))
         await markCompressed(directory);
-      return await Generation.create(directory, this.#flushBytes, this.#isCompressed(directory));
+      const isCompressed = this.#isCompressed(directory);
+      // Small flushes turn that compression off, so the copy could need more room, not less.
+      const flushBytes = isCompressed
+        ? this.#flushBytes
+        : flushBytesWithin(await diskSpaceOf(directory), this.#flushBytes);
+      return await Generation.create(directory, flushBytes, isCompressed);
     } catch (error) {
       await rm(directory, { recursive: true, force: true });
       throw error;

@@ -1,0 +1,16 @@
+// A store that is built on a nearly full disk gets small files. A failure means a snapshot that
+// would fit, but fails on the space that RocksDB sets aside.
+
+import { expect, it } from 'vitest';
+import { flushBytesWithin } from '../../../../server/storage/rocks/generations/tuning.ts';
+
+const MIB = 2 ** 20;
+
+it.each([
+  [256, 8192, 64],
+  [150, 8192, 4],
+  [0, 0, 64],
+])('with %i of %i MiB free, a new generation flushes %i MiB', (free, total, flush) => {
+  const space = { freeBytes: free * MIB, totalBytes: total * MIB };
+  expect(flushBytesWithin(space, 64 * MIB)).toBe(flush * MIB);
+});
