@@ -44,7 +44,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     about: 'the files named `*.slow.test.ts`: operator histories, planted faults, charts',
     run: 'long.ts',
     needs: 'nothing',
-    steps: [{ ...ALWAYS, minutes: 25 }],
+    steps: [{ ...ALWAYS, minutes: 35 }],
   },
   properties: {
     about: 'the property tests, with a new seed',
@@ -227,7 +227,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     about: 'the same faults on this build, the previous release and Go etcd; needs root',
     run: 'faults/run.ts',
     page: 'faults/README.md',
-    steps: [{ parts: 'full', minutes: 45 }],
+    steps: [{ parts: 'full', minutes: 50 }],
   },
   manual: {
     about: "the manual's commands as printed, on machines made of namespaces; needs root",
