@@ -4,7 +4,7 @@
 import { invariant } from '../support/failure.ts';
 import type { Held } from './resources.ts';
 
-const ROUNDS_MAX = 5;
+const ROUNDS_MAX = 12;
 
 /** Growth in one round that counts as noise, in bytes. Resources that are counted get 2. */
 const NOISE: Held = { heap: 128 * 1024, native: 512 * 1024 };
