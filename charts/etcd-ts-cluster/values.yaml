@@ -90,5 +90,5 @@ tests:
   # -- Image of `helm test`; that of the members when empty, if it is one of etcd-ts. It needs etcdctl in its PATH, or
   # etcd-ts-healthcheck with tls.client.secretRef.
   image: ""
-  # -- Requests and limits of its Pod. When empty: those of a member, up to 500m and 1Gi.
+  # -- Requests and limits of its Pod. When empty: 100m and 128Mi if the members have resources, otherwise none.
   resources: {}

@@ -63,7 +63,9 @@ function isMember(pid: string): boolean {
 }
 
 async function askUrl(url: string): Promise<boolean> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }).catch(
+  // This loads Node's HTTP client before the time starts, which is slow under a processor limit.
+  const request = new Request(url);
+  const response = await fetch(request, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }).catch(
     (cause: unknown) => Promise.reject(new Error(`${url}: ${messageOf(cause)}`, { cause })),
   );
   writeOut(`${response.status} ${await response.text()}\n`);

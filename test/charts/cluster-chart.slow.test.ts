@@ -108,21 +108,14 @@ describe('helm test', () => {
     expect(podOf(values).containers[0].image).toBe(image);
   });
 
-  it('has the resources and the user of a member, unless it is given its own resources', () => {
+  it('has the user of a member, and small resources unless it is given its own', () => {
     const resources = { requests: { cpu: '250m', memory: '300Mi' }, limits: { memory: '400Mi' } };
     const pod = podOf({ resources, pod: { securityContext: { runAsUser: 1_000_680_000 } } });
-    expect(pod.containers[0].resources).toEqual(resources);
+    const small = { cpu: '100m', memory: '128Mi' };
+    expect(pod.containers[0].resources).toEqual({ requests: small, limits: small });
     expect(pod.securityContext).toMatchObject({ runAsNonRoot: true, runAsUser: 1_000_680_000 });
     const tests = { resources: { limits: { memory: '128Mi' } } };
     expect(podOf({ resources, tests }).containers[0].resources).toEqual(tests.resources);
-  });
-
-  it.each([
-    [{ requests: { cpu: 2, memory: '5Gi' } }, { cpu: '500m', memory: '1Gi' }],
-    [{ requests: { memory: '900M' }, limits: { cpu: '1.5', memory: 8e9 } }, { memory: '900M' }],
-  ])('is smaller than a member with %j', (resources, requests) => {
-    const limits = { cpu: '500m', memory: '1Gi' };
-    expect(podOf({ resources }).containers[0].resources).toEqual({ requests, limits });
   });
 });
 

@@ -99,13 +99,23 @@ export async function runStrictNamespace(space: Workspace): Promise<string> {
     'pod-security.kubernetes.io/enforce=restricted',
   );
   const values = join(folder, `${space.namespace}-values.json`);
-  writeFileSync(values, JSON.stringify({ replicas: 1, resources: { requests: min, limits: max } }));
+  const resources = { requests: min, limits: max };
+  writeFileSync(values, JSON.stringify({ replicas: 1, resources, tests: { resources } }));
   await space.shell(`helm install main charts/etcd-ts-cluster -f ${values}`);
   await space.ready('main');
   match(await space.shell('helm test main'), /Phase: +Succeeded/);
   const bucket = { s3: await space.s3({ bucket: 'etcd-backups' }) };
   await space.backUp('strict', { clusterName: 'main', bucket });
   await space.shell('kubectl etcd-ts restore main strict --yes');
+  // Without the minimum, the default test Pod passes the maximum, the ratio and a tighter quota.
+  await kube.patch(`${space.core}/limitranges/narrow`, {
+    spec: { limits: limits.map((limit) => ({ ...limit, min: {} })) },
+  });
+  await setQuota(space, 'tight', { 'requests.cpu': '300m', 'limits.memory': '528Mi' });
+  writeFileSync(values, JSON.stringify({ replicas: 1, resources }));
+  await space.shell(`helm upgrade main charts/etcd-ts-cluster -f ${values}`);
+  await space.ready('main');
+  match(await space.shell('helm test main'), /Phase: +Succeeded/);
   return '';
 }
 

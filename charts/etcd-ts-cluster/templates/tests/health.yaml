@@ -58,6 +58,9 @@ spec:
         - --cert=/tls/tls.crt
         - --key=/tls/tls.key
         {{- end }}
+        # With a tenth of a processor, the first call can take seconds.
+        - --dial-timeout=15s
+        - --command-timeout=15s
         - endpoint
         - health
       {{- with include "etcd-ts-cluster.rootSecret" . }}
@@ -81,8 +84,11 @@ spec:
       resources:
         {{- toYaml .Values.tests.resources | nindent 8 }}
       {{- else if .Values.resources }}
+      # A ResourceQuota refuses a Pod that does not state what it counts. These are small and equal, so that they need little
+      # of a quota, and pass the maximum and the ratio of a LimitRange.
       resources:
-        {{- include "etcd-ts-cluster.testResources" .Values.resources | nindent 8 }}
+        requests: { cpu: 100m, memory: 128Mi }
+        limits: { cpu: 100m, memory: 128Mi }
       {{- end }}
       securityContext:
         allowPrivilegeEscalation: false
