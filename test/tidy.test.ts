@@ -133,11 +133,11 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     types: operator('model'),
   },
   'operator/member': {
-    values: [...lib('base'), 'client', ...operator('api')],
+    values: [...lib('base process'), 'client', ...operator('api')],
     types: operator('model'),
   },
   'operator/controller': {
-    values: [...lib('base'), ...operator('api model reconcile')],
+    values: [...lib('base process'), ...operator('api model reconcile')],
     types: operator('kube member'),
   },
   'operator/kubectl': { values: [...lib('base process command-line'), ...operator('api kube')] },

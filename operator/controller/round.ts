@@ -2,6 +2,7 @@
 // The status is written even if an action failed.
 
 import { messageOf } from '../../lib/base/message-of.ts';
+import { anySignal } from '../../lib/process/any-signal.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase } from '../api/etcd-member.ts';
 import { clientUrl } from '../api/names.ts';
@@ -65,7 +66,7 @@ export async function runRound(
     return { kind: 'gone' };
   }
   const deadline = ports.clock.deadline(KUBE_READ_DEADLINE_MS);
-  const searching = AbortSignal.any([signals.stopping, deadline]);
+  const searching = anySignal([signals.stopping, deadline]);
   const objects = await ports.kube.complete(cached, searching).catch(async (cause: unknown) => {
     if (!signals.stopping.aborted) await reportUnread(ports, cached.cluster, cause, signals.ending);
     throw cause;
@@ -110,7 +111,7 @@ async function reportUnread(
 ): Promise<void> {
   const message = messageOf(cause);
   kube.recordEvent(cluster, warning('ReadFailed', message));
-  const signal = AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = anySignal([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   const status = unobservedStatus(cluster, message, clock.nowMs());
   // The round fails anyway, with the first error.
   await kube.writeStatus(cluster, status, signal).catch(() => undefined);
@@ -123,8 +124,7 @@ async function observeMembers(
   stopping: AbortSignal,
 ): Promise<Omit<Observed, 'outcomes'>> {
   const { clock, member } = ports;
-  const within = (delayMs: number): AbortSignal =>
-    AbortSignal.any([stopping, clock.deadline(delayMs)]);
+  const within = (delayMs: number): AbortSignal => anySignal([stopping, clock.deadline(delayMs)]);
   const endpoints = endpointsOf(objects);
   const clusterId = objects.cluster.status?.clusterID;
   const [source, loaded, memberList, ...answers] = await Promise.all([
@@ -278,6 +278,6 @@ async function writeStatus(
   const isReleased = result.actions.some((action) => action.kind === 'removeFinalizer');
   // Removing the finalizer may have deleted the object.
   if (isReleased) return;
-  const signal = AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = anySignal([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   await kube.writeStatus(cluster, result.status, signal);
 }

@@ -2,6 +2,7 @@
 // if it is new, changed or not recently checked. A failure for one user does not block the others.
 
 import { messageOf } from '../../lib/base/message-of.ts';
+import { anySignal } from '../../lib/process/any-signal.ts';
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
@@ -131,7 +132,7 @@ async function lookAfter(ports: UserRoundPorts, work: Work): Promise<number> {
 async function ask({ users, member, clock }: UserRoundPorts, work: Work): Promise<ObservedUser> {
   const { known, endpoints, signals } = work;
   const deadline = clock.deadline(MEMBERSHIP_CHANGE_DEADLINE_MS);
-  const signal = AbortSignal.any([signals.stopping, deadline]);
+  const signal = anySignal([signals.stopping, deadline]);
   const credentials = known.cluster === undefined ? 'brought' : credentialsOf(known.cluster);
   const secrets =
     credentials === 'brought' ? {} : await users.secretsOf(known.user, credentials, signal);
@@ -142,7 +143,7 @@ async function ask({ users, member, clock }: UserRoundPorts, work: Work): Promis
 async function perform(ports: UserRoundPorts, work: Work, act: UserAct): Promise<void> {
   const limitMs =
     act.kind === 'changeAuth' ? MEMBERSHIP_CHANGE_DEADLINE_MS : KUBE_ACTION_DEADLINE_MS;
-  const signal = AbortSignal.any([work.signals.ending, ports.clock.deadline(limitMs)]);
+  const signal = anySignal([work.signals.ending, ports.clock.deadline(limitMs)]);
   if (act.kind === 'changeAuth')
     await work.signals.awaitMembers(ports.member.perform(work.endpoints, act, signal));
   else await ports.users.perform(work.known.user, act, signal);
@@ -155,7 +156,7 @@ async function writeStatus(
 ): Promise<boolean> {
   const isGone = acts.some(({ kind }) => kind === 'removeUserFinalizer');
   if (isGone || canonicalJson(status) === canonicalJson(user.status ?? {})) return false;
-  const signal = AbortSignal.any([signals.ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = anySignal([signals.ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   await users.writeStatus({ ...user, status }, signal);
   const [was, is] = [user.status, status].map((of) => findCondition(of?.conditions, 'Ready'));
   if (acts.length === 0 && is !== undefined && is.status !== 'True' && is.reason !== was?.reason) {

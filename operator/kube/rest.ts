@@ -1,8 +1,10 @@
 // Sends single JSON requests to the API server, bounded in time and size, and streams lines for
 // watches. It is independent of object kinds.
+
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
+import { anySignal } from '../../lib/process/any-signal.ts';
 import type { Connection } from './connection.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
 import { ANSWER_BYTES_MAX, REQUEST_TIMEOUT_MS, WRITE_TIMEOUT_MS } from './limits.ts';
@@ -35,8 +37,7 @@ export class Rest {
     const usualMs = request.method === 'GET' ? REQUEST_TIMEOUT_MS : WRITE_TIMEOUT_MS;
     const timeoutMs = request.timeoutMs ?? usualMs;
     const deadline = AbortSignal.timeout(timeoutMs);
-    const signal =
-      request.signal === undefined ? deadline : AbortSignal.any([request.signal, deadline]);
+    const signal = request.signal === undefined ? deadline : anySignal([request.signal, deadline]);
     try {
       const answer = await this.#send(request, signal);
       const body = await readBody(answer);
@@ -61,7 +62,7 @@ export class Rest {
     onOpened: () => void = () => {},
   ): AsyncGenerator<string, void, undefined> {
     const deadline = AbortSignal.timeout(request.timeoutMs ?? REQUEST_TIMEOUT_MS);
-    const either = AbortSignal.any([signal, deadline]);
+    const either = anySignal([signal, deadline]);
     const answer = await this.#send(request, either);
     try {
       const status = answer.statusCode ?? 0;

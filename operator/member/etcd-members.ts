@@ -10,6 +10,7 @@ import { once } from 'node:events';
 import type { EtcdClient } from '../../client/client.ts';
 import { memberAddress } from '../../client/member-address.ts';
 import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
+import { anySignal } from '../../lib/process/any-signal.ts';
 import type { MemberAct } from '../model/action.ts';
 import type { Account, ObservedAuth, SeenAccount } from '../model/auth.ts';
 import type { LoadedCertificates } from '../model/loaded.ts';
@@ -278,7 +279,7 @@ export class EtcdMembers {
     change: Asked,
     signal: AbortSignal,
   ): Promise<ReachedMember> {
-    const searching = AbortSignal.any([signal, AbortSignal.timeout(LEADER_SEARCH_MS)]);
+    const searching = anySignal([signal, AbortSignal.timeout(LEADER_SEARCH_MS)]);
     const asked = endpoints.map(async (endpoint) => {
       const answer = await this.status(endpoint, signal);
       const why = whyNot(change, answer);
