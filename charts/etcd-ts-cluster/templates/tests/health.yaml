@@ -19,7 +19,7 @@ spec:
   enableServiceLinks: false
   securityContext:
     {{- $security := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") }}
-    {{- range $key, $value := (.Values.pod).securityContext }}{{ $_ := set $security $key $value }}{{ end }}
+    {{- range $key, $value := pick ((.Values.pod).securityContext | default dict) "runAsNonRoot" "runAsUser" "runAsGroup" "fsGroup" }}{{ $_ := set $security $key $value }}{{ end }}
     {{- toYaml $security | nindent 4 }}
   {{- with (.Values.image).pullSecrets }}
   imagePullSecrets:
