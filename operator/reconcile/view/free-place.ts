@@ -27,7 +27,9 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
   if (view.observed.listedNodes === 'all') {
     // The voters of a closed pool may yet leave their zones, and their drains wait for this member.
-    const isPoolClosed = otherVoters(view, member).every((other) => ownClosure(view, other));
+    const closure = ownClosure(view, member);
+    const isPoolClosed =
+      closure && otherVoters(view, member).some((other) => ownClosure(view, other) === closure);
     const possible = isPoolClosed ? free : equal;
     return possible.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
   }

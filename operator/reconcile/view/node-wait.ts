@@ -57,8 +57,7 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
   const absence = absenceOf(view, member, pod);
   if (absence === undefined) return undefined;
   const { state, waitFactor } = absence;
-  const place =
-    absence.place === 'found' ? 'found' : (urgentPlace(view, member, pod) ?? absence.place);
+  const place = isUrgent(view, member, pod) ? 'found' : absence.place;
   if (place === 'found' && object.status?.timerPausedAt === undefined) return undefined;
   const node = nodeNameOf(member);
   return {
@@ -69,10 +68,12 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
 }
 
 /** While refused writes need the voter, any node will do. */
-function urgentPlace(view: ClusterView, member: MemberView, pod: Pod): Place | undefined {
-  if (!doWritesNeedAbsentVoter(view) || !hasAnyPlace(view, member, pod)) return undefined;
-  // Without a provisioner, nothing shows that a new member would get a volume.
-  return member.claim !== undefined && hasStaticVolume(member.claim) ? 'unknown' : 'found';
+function isUrgent(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  // Without a provisioner, a new member may get no volume. Only a taint, which may be permanent,
+  // justifies that risk.
+  const isStatic = member.claim !== undefined && hasStaticVolume(member.claim);
+  if (isStatic && ownClosure(view, member) !== 'tainted') return false;
+  return doWritesNeedAbsentVoter(view) && hasAnyPlace(view, member, pod);
 }
 
 function endOfWaitMs(
@@ -95,7 +96,7 @@ function endOfWaitMs(
   const doubtMs =
     stranded?.status === 'Unknown' ? parseTime(stranded.lastTransitionTime) : undefined;
   return Math.max(
-    downMs + Math.min(waitFactor, CLOSED_NODE_WAIT_FACTOR) * unhealthyAfterMs,
+    downMs + CLOSED_NODE_WAIT_FACTOR * unhealthyAfterMs,
     (doubtMs ?? view.nowMs) + unhealthyAfterMs,
   );
 }
