@@ -136,12 +136,13 @@ it('a brief shortage of disk space does not cost the drained member', () => {
   expect([world.takesWrites(), isKept()]).toEqual([false, true]);
 });
 
-it('refused writes end the wait later if a successor may get no volume', () => {
+it('refused writes do not cost a member whose successor may get no volume', () => {
   const { trial, world, name, isKept } = drained('cordon quota');
   world.api.claims.get(`data-${name}`).spec.volumeName = 'disk-1';
   trial.beginChanges();
-  trial.run(25);
+  trial.run(45);
   expect(isKept()).toBe(true);
+  world.open('node0');
   trial.run(10);
   expect(world.takesWrites()).toBe(true);
 });
@@ -189,4 +190,20 @@ it('a roll leaves a tainted node for one that only the new spec selects', () => 
   trial.close('node0');
   select('spare0', 'node1', 'node2');
   expect([trial.isSettled(), trial.world.podsOn('node0')]).toEqual([true, []]);
+});
+
+it.each(['taint', 'cordon'])('a move by %s to a pool with fewer zones ends', (closure) => {
+  const trial = new Trial(['local', closure, 'zones']);
+  for (const [i, zone] of [...'aac'].entries()) trial.world.addNode(`spare${i}`, zone);
+  for (const node of trial.oldNodes) trial.close(node);
+  expect(trial.oldNodes.filter((node) => !trial.drain(node, 45))).toEqual([]);
+});
+
+it('the quota grows while the Pod of a replaced member stays on its dead node', () => {
+  const trial = new Trial(['local', 'quota']);
+  trial.world.setPower('node0', false);
+  trial.run(30);
+  trial.beginChanges();
+  trial.run(15);
+  expect([trial.world.api.pods.size, trial.world.takesWrites()]).toEqual([4, true]);
 });

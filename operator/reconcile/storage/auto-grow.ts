@@ -27,7 +27,14 @@ import {
   hasShortDisk,
 } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
-import { capacityOf, growthDue, nearlyFull, quotaWanted, usageOf } from '../view/usage.ts';
+import {
+  capacityOf,
+  growthDue,
+  nearlyFull,
+  quotaWanted,
+  remainingMembers,
+  usageOf,
+} from '../view/usage.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { whyWindowClosed } from '../view/window.ts';
 import { refusedGrowth } from './volume-expansion.ts';
@@ -113,20 +120,20 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? Number.NEGATIVE_INFINITY;
   const hasExited = nowMs - sinceMs >= GROWTH_MS_MAX && members.some(hasFullVolume);
   const isFull = hasExited || members.some(hasShortDisk);
-  const isExpanded = members.every((member) => capacityOf(member) >= size);
+  const isExpanded = remainingMembers(view).every((member) => capacityOf(member) >= size);
   if (size >= limit || !isExpanded || !(isFull || members.some(isTight))) return undefined;
   return { kind: 'volumes', bytes: Math.min(size * GROWTH_FACTOR, limit) };
 }
 
 function isSteady(view: ClusterView): boolean {
-  const { list, counts, members, orphans } = view;
+  const { list, counts, orphans } = view;
   if (list === undefined || orphans.length > 0 || counts.healthy < counts.voters) return false;
   // A roll that waits for a node, or for a window while writes are refused, holds back no increase.
   const isBehind = (member: MemberView): boolean =>
     hasNoSpaceAlarm(view) || (ownClosure(view, member) && whyWindowClosed(view) === undefined)
       ? hasOldQuota(view, member)
       : hasOldPod(view, member);
-  return members.every(
+  return remainingMembers(view).every(
     (member) =>
       member.phase === 'Voter' &&
       member.isPodReady &&

@@ -9,7 +9,7 @@ import { type GrowthStep, nextGrowth } from './growth-step.ts';
 import { FREE_ENOUGH_FRACTION } from './limits.ts';
 import { hasOldQuota } from './pod-problems.ts';
 import { quorumOf } from './quorum.ts';
-import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
+import { type ClusterView, isLeaving, type MemberView, stayingVoters } from './view.ts';
 
 export interface Usage {
   readonly sizeBytes: number;
@@ -36,7 +36,7 @@ export function growthDue(view: ClusterView): GrowthStep | undefined {
   return nextGrowth({
     quotaBytes: quotaWanted(view.spec),
     sizeBytes: parseQuantity(size) ?? Number.MAX_SAFE_INTEGER,
-    volumeBytes: Math.min(...view.members.map(capacityOf)),
+    volumeBytes: Math.min(...remainingMembers(view).map(capacityOf)),
     limitBytes: parseQuantity(autoGrow.limit) ?? 0,
   });
 }
@@ -52,6 +52,11 @@ export function nearlyFull(view: ClusterView): readonly MemberView[] {
     const isStuck = member.alarms.includes('NOSPACE') && !view.spec.noSpaceRemedy;
     return member.listed !== undefined && (isStuck ? sizeBytes : inUseBytes) >= enough;
   });
+}
+
+/** Without members that etcd has removed, whose Pods stay for as long as their nodes are down. */
+export function remainingMembers({ members }: ClusterView): readonly MemberView[] {
+  return members.filter((member) => !isLeaving(member) || member.listed !== undefined);
 }
 
 /** Less than the requested size until the volume and its file system have been expanded. */
