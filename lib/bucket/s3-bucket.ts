@@ -9,7 +9,6 @@ import {
   GetObjectCommand,
   HeadObjectCommand,
   type HeadObjectOutput,
-  ListObjectsV2Command,
   type ListObjectsV2Request,
   type PutObjectCommandInput,
   type S3Client,
@@ -30,6 +29,7 @@ import { detached } from './packed-names.ts';
 import { openClient } from './s3-client.ts';
 import { resumable } from './s3-download.ts';
 import { explained, is, isDenied } from './s3-error.ts';
+import { fetchPage } from './s3-page.ts';
 
 /** Equivalent statuses and error codes of different servers. */
 const FREE = [404, 'NotFound', 'NoSuchKey'];
@@ -114,17 +114,19 @@ export class S3Bucket implements Bucket {
     const asked = { Bucket: this.#place.bucket, Prefix: this.#prefixed(prefix) };
     const seen = new Set<string>();
     for (let start: PageStart = {}; ; ) {
-      const page = await (await this.#client())
-        .send(new ListObjectsV2Command({ ...asked, ...start }))
-        .catch((error: unknown) => {
+      const page = await fetchPage(await this.#client(), { ...asked, ...start }).catch(
+        (error: unknown) => {
           throw this.#explained(error, prefix);
-        });
+        },
+      );
       const { Contents = [], NextContinuationToken: token = '', IsTruncated = token !== '' } = page;
+      let lastKey = '';
       for (const { Key = '', Size = 0 } of Contents) {
+        lastKey = Key;
         yield { name: Key.slice(this.#prefixed('').length), sizeBytes: Size };
       }
       if (!IsTruncated) return;
-      const next = token || (Contents.at(-1)?.Key ?? '');
+      const next = token || lastKey;
       if (next === '' || seen.has(next)) {
         throw new Error(
           `S3 ListObjectsV2 of ${this.#text}/${prefix} is truncated and does not advance`,
