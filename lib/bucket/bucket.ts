@@ -41,6 +41,11 @@ export interface Bucket {
   read(name: string): Promise<Readable>;
   /** Files whose names begin with `prefix`, sorted by name. */
   list(prefix: string): AsyncIterable<StoredFile>;
+  /**
+   * Lists without the files and folders whose own name `isSkipped` accepts. Absent where a listing
+   * would cost the same.
+   */
+  readonly without?: ((isSkipped: (part: string) => boolean) => Lister) | undefined;
   /** Succeeds if the file does not exist. */
   remove(name: string): Promise<void>;
   /**
@@ -51,6 +56,8 @@ export interface Bucket {
   recipientsOf?(name: string): Promise<readonly string[]>;
   close(): void;
 }
+
+export type Lister = Pick<Bucket, 'list'>;
 
 /**
  * taken: the file exists. missing: it does not. denied: the caller lacks permission. damaged: the

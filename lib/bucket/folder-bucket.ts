@@ -12,6 +12,7 @@ import {
   type Bucket,
   BucketError,
   checkName,
+  type Lister,
   type NewFile,
   type StoredFile,
   taken,
@@ -28,9 +29,11 @@ const PART = /^\..+\.[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export class FolderBucket implements Bucket {
   readonly #directory: string;
+  readonly #isSkipped: (part: string) => boolean;
 
-  constructor(directory: string) {
+  constructor(directory: string, isSkipped: (part: string) => boolean = () => false) {
     this.#directory = directory;
+    this.#isSkipped = isSkipped;
   }
 
   async put(name: string, file: NewFile): Promise<void> {
@@ -74,13 +77,17 @@ export class FolderBucket implements Bucket {
   /** Returns true if there were names, but none was a file's any longer. */
   async *#listOnce(prefix: string): AsyncGenerator<StoredFile, boolean> {
     let [hasName, hasFile] = [false, false];
-    for await (const name of sortedFiles(this.#directory, prefix)) {
+    for await (const name of sortedFiles(this.#directory, prefix, this.#isSkipped)) {
       const file = await this.find(name);
       hasName = true;
       hasFile ||= file !== undefined;
       if (file !== undefined) yield file;
     }
     return hasName && !hasFile;
+  }
+
+  without(isSkipped: (part: string) => boolean): Lister {
+    return new FolderBucket(this.#directory, isSkipped);
   }
 
   async remove(name: string): Promise<void> {

@@ -10,7 +10,11 @@ import { FOLDER_READ_ENTRIES, FOLDER_SORT_NAMES } from './limits.ts';
 import { packNames, unpackNames } from './packed-names.ts';
 
 /** The paths below `root` that begin with `prefix`, without hidden files. */
-export async function* sortedFiles(root: string, prefix: string): AsyncGenerator<string> {
+export async function* sortedFiles(
+  root: string,
+  prefix: string,
+  isSkipped: (part: string) => boolean,
+): AsyncGenerator<string> {
   const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   const start = prefix.slice(folder.length);
   const batches: Iterator<string, undefined>[] = [];
@@ -18,7 +22,7 @@ export async function* sortedFiles(root: string, prefix: string): AsyncGenerator
   let files: string[] = [];
   for await (const entry of await entriesOf(join(root, folder))) {
     const { name } = entry;
-    if (!name.startsWith(start)) continue;
+    if (!name.startsWith(start) || isSkipped(name)) continue;
     if (entry.isDirectory()) folders.push(`${name}/`);
     if (!entry.isFile() || name.startsWith('.')) continue;
     checkName(folder + name);
@@ -27,7 +31,7 @@ export async function* sortedFiles(root: string, prefix: string): AsyncGenerator
     files = [];
   }
   for (const name of merged([...batches, [...files, ...folders].sort().values()])) {
-    if (name.endsWith('/')) yield* sortedFiles(root, folder + name);
+    if (name.endsWith('/')) yield* sortedFiles(root, folder + name, isSkipped);
     else yield folder + name;
   }
 }

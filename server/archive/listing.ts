@@ -6,7 +6,7 @@
 
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { must } from '../../lib/base/assert.ts';
-import type { Bucket } from '../../lib/bucket/bucket.ts';
+import type { Lister } from '../../lib/bucket/bucket.ts';
 import { detached, packNames, unpackNames } from '../../lib/bucket/packed-names.ts';
 import { SPAN_FILES_MAX } from './limits.ts';
 import {
@@ -20,7 +20,7 @@ import {
 
 /** The chains among the files below `prefix`. `onName` sees the name of every file. */
 export async function readChains(
-  bucket: Bucket,
+  bucket: Lister,
   prefix: string,
   onName?: (name: string) => void,
 ): Promise<ChainListing[]> {

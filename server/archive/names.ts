@@ -71,7 +71,7 @@ const HEAD_PATH = /^(?:([0-9a-f]{1,16})\/)?head\/[0-9a-f]{16}-[0-9a-f]{1,16}\.js
 const BASE =
   /^([0-9a-f]{16})-([0-9a-f]{16})-[0-9a-f]{1,16}(?:\.(?:(?:gz\.)?json|db(?:\.gz)?)|-k[0-9a-f]{12}\.(?:(?:gz\.)?json|db(?:\.gz)?\.age))$/;
 const SEGMENT =
-  /^([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})-[0-9a-f]{1,16}(?:\.log(?:\.gz)?|-[0-9a-f]+-[0-9a-f]+-k[0-9a-f]{12}\.log(?:\.gz)?\.age)$/;
+  /^(?:[0-9a-f]{16}-){3}[0-9a-f]{1,16}(?:\.log(?:\.gz)?|-[0-9a-f]+-[0-9a-f]+-k[0-9a-f]{12}\.log(?:\.gz)?\.age)$/;
 const KEY_SET = /-(k[0-9a-f]{12})\.[.a-z]+$/;
 const SEGMENT_END = /-([0-9a-f]+)-([0-9a-f]+)-k[0-9a-f]{12}\.log(?:\.gz)?\.age$/;
 
@@ -227,6 +227,20 @@ export function segmentOf(name: string): SegmentName | undefined {
   return parseSegment(name, CHAIN.exec(name)?.[3] ?? '');
 }
 
+/** The next three take the last part of a name, and are quick rather than strict. */
+export function isChainFolder(part: string): boolean {
+  return part.endsWith('Z');
+}
+
+export function isSegmentName(part: string): boolean {
+  return part.includes('.log');
+}
+
+/** The index of a base, or of a segment's last entry, in 16 hexadecimal digits. */
+export function lastIndexText(part: string): string {
+  return isSegmentName(part) ? part.slice(17, 33) : part.slice(0, 16);
+}
+
 export function isSnapshotName(name: string): boolean {
   return /\.db(?:\.gz)?(?:\.age)?$/.test(name);
 }
@@ -238,10 +252,10 @@ function parseBase(name: string, file: string): BaseName | undefined {
 }
 
 function parseSegment(name: string, file: string): SegmentName | undefined {
-  const [, firstIndex, index, term] = (SEGMENT.exec(file) ?? []).map((part) =>
-    Number.parseInt(part, 16),
-  );
-  if (firstIndex === undefined || index === undefined || term === undefined) return undefined;
+  if (!SEGMENT.test(file)) return undefined;
+  const firstIndex = Number.parseInt(file, 16);
+  const index = Number.parseInt(file.slice(17), 16);
+  const term = Number.parseInt(file.slice(34), 16);
   if (!areSafe(firstIndex, index, term) || index < firstIndex) return undefined;
   return { name, firstIndex, last: { index, term } };
 }

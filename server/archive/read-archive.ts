@@ -1,5 +1,5 @@
 // Reads an archive's contents while a leader may be writing to it.
-import type { Bucket } from '../../lib/bucket/bucket.ts';
+import type { Bucket, Lister } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
 import type { FoundBase } from './find-replay.ts';
@@ -35,7 +35,7 @@ export async function readArchive(bucket: Bucket): Promise<ArchiveContents> {
 }
 
 /** Stops at the first file of an archive, which has a hundred thousand. */
-async function firstCluster(bucket: Bucket): Promise<string | undefined> {
+export async function firstCluster(bucket: Lister): Promise<string | undefined> {
   for await (const { name } of bucket.list('')) {
     const cluster = listChains([name])[0]?.cluster ?? clusterOfHead(name);
     if (cluster !== undefined) return cluster;

@@ -12,6 +12,7 @@ import {
   timeText,
 } from './find-replay.ts';
 import { type ArchiveContents, liveChain, readArchive, readBases } from './read-archive.ts';
+import { readRecent } from './read-recent.ts';
 import type { Replay } from './replay.ts';
 import { type ReplaySource, type RunOrder, type RunOutcome, replayRun } from './replay-run.ts';
 import { findStretches } from './time-ranges.ts';
@@ -33,7 +34,30 @@ export async function replayTo<Store, Result>(
   target: ReplayTarget,
   use: (replayed: Replayed<Store>) => Promise<Result>,
 ): Promise<Result> {
-  const contents = await readArchive(source.bucket);
+  const recent = await readRecent(source.bucket, target);
+  if (recent !== undefined) {
+    let hasBase = false;
+    const withBase: ReplaySource<Store>['withBase'] = (found, replayOn) =>
+      source.withBase(found, (replay, backend) => {
+        hasBase = true;
+        return replayOn(replay, backend);
+      });
+    try {
+      return await replayIn(recent, { ...source, withBase }, target, use);
+    } catch (error) {
+      // Until a base is restored, an earlier one may still reach the target.
+      if (hasBase || !(error instanceof ArchiveError)) throw error;
+    }
+  }
+  return await replayIn(await readArchive(source.bucket), source, target, use);
+}
+
+async function replayIn<Store, Result>(
+  contents: ArchiveContents,
+  source: ReplaySource<Store>,
+  target: ReplayTarget,
+  use: (replayed: Replayed<Store>) => Promise<Result>,
+): Promise<Result> {
   const { bases, damages } = await readBases(source.bucket, contents.chains);
   if (bases.length === 0 && damages[0] !== undefined) throw damages[0];
   // Refuses a target before every base.

@@ -4,7 +4,6 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { FolderBucket } from '../../lib/bucket/folder-bucket.ts';
-import { namesOf } from '../../server/archive/bucket-bytes.ts';
 import { readHead } from '../../server/archive/read-head.ts';
 import { figureOf } from '../kubernetes/operator-process.ts';
 import { TestCluster } from '../support/cluster.ts';
@@ -27,8 +26,8 @@ const OLD: Counters = {
   removedCount: 150,
 };
 const LIMIT_BYTES = 256 * 2 ** 20;
-/** Six weeks since a busy member's last start. */
-const MANIFEST_BYTES = 4 * 2 ** 20;
+/** A year since a busy member's last start. */
+const MANIFEST_BYTES = 34e6;
 const SLOWDOWN_MAX = 2;
 /** Other programs may slow down either side, so the times of up to this many turns are added up. */
 const TURNS_MAX = 5;
@@ -111,9 +110,7 @@ export function startOld(tally: Tally, { isShort }: Setting): Promise<void> {
         passEdges(young).then(() => passEdges(old)),
       );
       for (const [name, procedure] of Object.entries(PROCEDURES)) {
-        await tally.run(`old: ${name}`, () =>
-          compare(procedure, young, old, name.includes('restore')),
-        );
+        await tally.run(`old: ${name}`, () => compare(procedure, young, old));
       }
       await tally.run('old: the archive is surveyed, and the members agree', async () => {
         await until(
@@ -138,26 +135,17 @@ export function startOld(tally: Tally, { isShort }: Setting): Promise<void> {
   );
 }
 
-/**
- * A restore lists the whole archive, and so misses the target with a long one. That is reported,
- * and it fails if the listing does not explain it.
- */
 async function compare(
   procedure: (side: Side) => Promise<number>,
   young: Side,
   old: Side,
-  lists: boolean,
 ): Promise<string> {
-  let [youngMs, oldMs, listingMs] = [0, 0, 0];
+  let [youngMs, oldMs] = [0, 0];
   for (let turns = 1; ; turns++) {
     youngMs += await procedure(young);
     oldMs += await procedure(old);
     const note = `${Math.round(oldMs / turns)} ms, and ${Math.round(youngMs / turns)} ms when young`;
     if (oldMs <= SLOWDOWN_MAX * youngMs) return note;
-    if (lists) listingMs += await timed(() => namesOf(new FolderBucket(old.archive), ''));
-    if (oldMs <= SLOWDOWN_MAX * (youngMs + listingMs)) {
-      return `MISSES THE TARGET: ${note}; a listing takes ${Math.round(listingMs / turns)} ms`;
-    }
     if (turns === TURNS_MAX) throw new Inconclusive(note);
   }
 }

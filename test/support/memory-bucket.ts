@@ -5,6 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import {
   type Bucket,
   BucketError,
+  type Lister,
   type NewFile,
   type StoredFile,
 } from '../../lib/bucket/bucket.ts';
@@ -39,6 +40,18 @@ export class MemoryBucket implements Bucket {
     for (const [name, { length }] of [...this.files].sort(([a], [b]) => (a < b ? -1 : 1))) {
       if (name.startsWith(prefix)) yield { name, sizeBytes: length };
     }
+  }
+
+  without(isSkipped: (part: string) => boolean): Lister {
+    const bucket = this;
+    return {
+      async *list(prefix) {
+        for await (const file of bucket.list(prefix)) {
+          const parts = file.name.slice(prefix.lastIndexOf('/') + 1).split('/');
+          if (!parts.some(isSkipped)) yield file;
+        }
+      },
+    };
   }
 
   async remove(name: string): Promise<void> {
