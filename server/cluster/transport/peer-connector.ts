@@ -1,5 +1,5 @@
 // Opens HTTP/1.1 connections to peers, with one agent for plain and one for TLS URLs. Certificates
-// are fetched for each request. Idle connections are closed before the peer would close them.
+// are fetched for each connection. Idle connections are closed before the peer would close them.
 
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
@@ -52,8 +52,7 @@ export class PeerConnector {
       }),
     };
     this.#plain = new HttpAgent(AGENT_OPTIONS);
-    // node:tls does not verify host names when it resumes a session.
-    this.#secure = new HttpsAgent({ ...AGENT_OPTIONS, maxCachedSessions: 0 });
+    this.#secure = new SecureAgent(() => this.#tlsOptions());
   }
 
   /**
@@ -71,11 +70,7 @@ export class PeerConnector {
       ...(cancel === undefined ? {} : { signal: cancel }),
     };
     const opened = target.isSecure
-      ? httpsRequest({
-          ...options,
-          ...this.#tlsOptions(),
-          agent: this.#secure,
-        })
+      ? httpsRequest({ ...options, agent: this.#secure })
       : httpRequest({ ...options, agent: this.#plain });
     opened.setNoDelay(true);
     limitDial(opened, target.isSecure, dialTimeoutMs);
@@ -106,6 +101,31 @@ export class PeerConnector {
   close(): void {
     this.#plain.destroy();
     this.#secure.destroy();
+  }
+}
+
+/**
+ * Adds the TLS options when it connects. Node.js 24 reuses no connection whose request has its own
+ * checkServerIdentity. It resumes no session, because node:tls would not verify the host name.
+ */
+class SecureAgent extends HttpsAgent {
+  readonly #tlsOptions: () => ConnectionOptions;
+
+  constructor(tlsOptions: () => ConnectionOptions) {
+    super(AGENT_OPTIONS);
+    this.#tlsOptions = tlsOptions;
+  }
+
+  override createConnection(
+    options: object,
+    fail?: (error: Error, ...socket: never[]) => void,
+  ): Socket | undefined {
+    try {
+      return tlsConnect({ ...options, ...this.#tlsOptions() });
+    } catch (error) {
+      fail?.(error as Error);
+      return undefined;
+    }
   }
 }
 

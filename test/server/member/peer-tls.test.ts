@@ -2,6 +2,7 @@
 // cluster: neither by calling a member nor by being called. Method: a transport that uses every
 // kind of connection between members there is, over real TLS, with the settings on one side at a
 // time. A failure means that a stranger with a certificate of the same authority reads all data.
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -16,6 +17,7 @@ import {
   leaseTimeToLiveViaPeer,
   promoteViaPeer,
 } from '../../../server/cluster/transport/cluster-questions.ts';
+import { PeerConnector } from '../../../server/cluster/transport/peer-connector.ts';
 import type { ServerConfig } from '../../../server/config/config.ts';
 import { loadConfig } from '../../../server/config/config-load.ts';
 import { openPeerListeners } from '../../../server/member/peers/peer-listeners.ts';
@@ -159,6 +161,29 @@ it('a revoked certificate passes in no direction', async () => {
   const strict = configured(ONE, `--peer-crl-file=${crlFile}`);
   expect(await talk(strict, plain)).toEqual([]);
   expect(await talk(plain, strict)).toEqual([]);
+});
+
+it('reads the files once for requests in a row, and fails the request if it cannot', async () => {
+  const server = createServer((_request, response) => response.end());
+  const port = { server, serveRenewals: () => false };
+  const listeners = await openPeerListeners(plain, port, { logger: () => SILENT_LOGGER });
+  let reads = 0;
+  const connector = new PeerConnector(() => {
+    if (reads++ === 0) throw new Error('no such file');
+    return peerClientTls(plain)();
+  });
+  cleanups.push(
+    async () => connector.close(),
+    () => listeners.close(0),
+  );
+  const isReused = async () => {
+    const target = { url: listeners.urls[0], path: '/', method: 'GET', headers: {} } as const;
+    const request = connector.open({ ...target, dialTimeoutMs: 60_000 });
+    await once(request.on('response', (response) => response.resume()).end(), 'close');
+    return request.reusedSocket;
+  };
+  await expect(isReused()).rejects.toThrow('no such file');
+  expect([await isReused(), await isReused(), reads]).toEqual([false, true, 2]);
 });
 
 /**
