@@ -32,20 +32,45 @@ export function callsForTenant(
   seen: SeenAccount,
 ): readonly AuthCall[] {
   const { user, role } = account;
-  const there = new Map((seen.permissions ?? []).map((each) => [idOf(each), each]));
-  const ids = new Set(wanted.map(idOf));
-  const surplus = [...there.values()].filter((each) => !ids.has(idOf(each)));
-  const missing = wanted.filter((each) => there.get(idOf(each))?.access !== each.access);
+  const there = seen.permissions ?? [];
+  const surplus = new Map(
+    there.filter((each) => isSurplus(each, there, wanted)).map((each) => [idOf(each), each]),
+  );
+  const kept = there.filter((each) => !surplus.has(idOf(each)));
+  const missing = wanted.filter(
+    (each) => !ofRange(kept, each).some(({ access }) => access === each.access),
+  );
   const others = (seen.roles ?? []).filter((each) => each !== role);
   // Set the role's permissions before granting it to the user.
   const [rights, rest] = split(callsFor(account, seen), (each) => each.call === 'roleAdd');
   return [
     ...rights,
-    ...surplus.map((permission) => ({ call: 'roleRevoke', role, permission }) as const),
+    ...[...surplus.values()].map(
+      (permission) => ({ call: 'roleRevoke', role, permission }) as const,
+    ),
     ...missing.map((permission) => ({ call: 'roleGrant', role, permission }) as const),
     ...rest,
     ...others.map((each) => ({ call: 'userRevokeRole', user, role: each }) as const),
   ];
+}
+
+/**
+ * etcd: a grant replaces only the first permission with its key, and otherwise adds another for the
+ * same range. A wider one that remains must be revoked, which removes both.
+ */
+function isSurplus(
+  permission: Permission,
+  there: readonly Permission[],
+  wanted: readonly Permission[],
+): boolean {
+  const access = ofRange(wanted, permission)[0]?.access;
+  if (access === undefined) return true;
+  const isWider = access !== 'readwrite' && permission.access !== access;
+  return isWider && ofRange(there, permission).length > 1;
+}
+
+function ofRange(all: readonly Permission[], { key, end }: Permission): readonly Permission[] {
+  return all.filter((each) => each.key === key && each.end === end);
 }
 
 function split<T>(all: readonly T[], isFirst: (each: T) => boolean): readonly [T[], T[]] {

@@ -6,7 +6,8 @@ import { EtcdClient } from '../../../client/client.ts';
 import { EtcdMembers } from '../../../operator/member/etcd-members.ts';
 import type { Account, AuthCall, ObservedAuth } from '../../../operator/model/auth.ts';
 import type { MemberEndpoint } from '../../../operator/model/observed.ts';
-import { callsFor } from '../../../operator/reconcile/users/accounts.ts';
+import { callsFor, callsForTenant } from '../../../operator/reconcile/users/accounts.ts';
+import { permissionsOf } from '../../../operator/reconcile/users/permissions.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 
 const OPERATOR = { user: 'etcd-ts-operator', secret: 'db/own', role: 'root' } as const;
@@ -59,6 +60,29 @@ async function canLogIn(user: string, password: string): Promise<boolean> {
     client.close();
   }
 }
+
+it('narrows a prefix whose text is also granted as a key, and widens it without a gap', async () => {
+  const account = { user: 'shop', role: 'shop' };
+  const seen = async () => (await look([account])).accounts.get('shop');
+  const settle = async (access) => {
+    const wanted = permissionsOf([
+      { key: '/a', access: 'read' },
+      { prefix: '/a', access },
+    ]);
+    const made = [];
+    for (let round = 0; round < 2; round++) {
+      const calls = callsForTenant(account, wanted, await seen());
+      await make(...calls);
+      made.push(...calls.map(({ call }) => call));
+    }
+    expect(callsForTenant(account, wanted, await seen())).toEqual([]);
+    return made;
+  };
+  await settle('readwrite');
+  await settle('read');
+  expect((await seen()).permissions.map(({ access }) => access)).toEqual(['read', 'read']);
+  expect(await settle('readwrite')).toEqual(['roleGrant']);
+});
 
 it('makes the users twice without harm, switches authentication on, and stays in', async () => {
   expect(await look()).toMatchObject({ kind: 'known', isEnabled: false });
