@@ -17,13 +17,10 @@ const TYPES = ['read', 'write', 'readAndWrite'] as const;
 
 interface Props extends Editing {
   readonly role: string;
+  readonly grants: readonly Grant[];
 }
 
-export function Grants({
-  role,
-  grants,
-  onDone,
-}: Props & { grants: readonly Grant[] }): JSX.Element {
+export function Grants({ role, grants, onDone }: Props): JSX.Element {
   return (
     <Table head={[t.permission, t.scope, t.keys, t.actions]} empty={t.noPermissions}>
       {grants.map(({ key, rangeEnd, permType }) => {
@@ -53,15 +50,23 @@ export function Grants({
   );
 }
 
-export function GrantPermission({ role, onDone }: Props): JSX.Element {
-  const grant = (field: (name: string) => string): Promise<void> => {
+export function GrantPermission({ role, grants, onDone }: Props): JSX.Element {
+  const grant = async (field: (name: string) => string): Promise<void> => {
     const key = parseKey(field('key'));
     const range =
-      field('isPrefix') === '' ? { key: btoa(key) } : rangeOf({ begin: key, end: prefixEnd(key) });
-    return change('auth/role/grant', {
-      name: role,
-      perm: { ...range, permType: Number(field('type')) },
-    });
+      field('isPrefix') === ''
+        ? { key: btoa(key), range_end: '' }
+        : rangeOf({ begin: key, end: prefixEnd(key) });
+    const permType = Number(field('type'));
+    // etcd: a grant replaces only the first permission with its key, so a later one would remain.
+    const isNarrowed = grants
+      .filter((each) => btoa(each.key) === range.key)
+      .slice(1)
+      .some((each) => btoa(each.rangeEnd) === range.range_end && each.permType !== permType);
+    if (isNarrowed && TYPES[permType] !== 'readAndWrite') {
+      await change('auth/role/revoke', { role, ...range });
+    }
+    await change('auth/role/grant', { name: role, perm: { ...range, permType } });
   };
   return (
     <Action label={t.grantPermission} subject={role} act={grant} onDone={onDone}>

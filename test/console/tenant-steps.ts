@@ -48,6 +48,20 @@ export const TENANT_STEPS: Steps = {
     strictEqual(await page.getByRole('button', { name: 'Add user' }).count(), 0);
     await page.getByLabel('Allow editing').check();
     await submit(page, 'Add role', { name: 'shop' });
+    // Behind a permission for the key itself, etcd adds a grant to the earlier one for the prefix.
+    const single = { type: 'read', key: '/shop/' } as const;
+    await as(stage, 'root', ({ auth }) => auth.roleGrantPermission('shop', single));
+    for (const type of ['Write', 'Read']) {
+      await submit(page, 'Grant permission: shop', { type, key: '/shop/' });
+      await page.getByRole('row', { name: `${type} Prefix /shop/` }).waitFor();
+    }
+    await as(stage, 'root', async ({ auth }) => {
+      deepStrictEqual(
+        (await auth.roleGet('shop')).perm.map(({ permType }) => permType),
+        [0, 0],
+      );
+      await auth.roleRevokePermission('shop', { key: '/shop/' });
+    });
     await submit(page, 'Grant permission: shop', { type: 'Read and write', key: '/shop/' });
     await submit(page, 'Set limits: shop', { watchers: '1234' });
     await page.getByRole('row', { name: 'Read and write Prefix /shop/' }).waitFor();
