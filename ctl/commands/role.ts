@@ -1,9 +1,12 @@
 // Implements `etcdctl role`. etcd: role_command.go.
 import { type KeyRange, keyRange } from '../../client/key-range.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
+import type { AuthRoleGetResponse } from '../../lib/proto/gen/rpc.ts';
 import { withSession } from '../global-flags.ts';
 import {
   roleAddPrinter,
@@ -89,7 +92,23 @@ async function grantPermission(invocation: Invocation): Promise<void> {
     const permission = { type: permissionType, key, rangeEnd };
     const response = await client.auth.roleGrantPermission(name, permission);
     display.show(roleGrantPrinter, { name, response });
+    if (permissionType === 'readwrite') return;
+    // The grant has succeeded, whether or not the role can be read.
+    const role = await client.auth.roleGet(name).catch(() => undefined);
+    warnOfEarlierGrant(role?.perm ?? [], permission);
   });
+}
+
+/** etcd: a grant replaces only the first permission with its key, and otherwise adds another. */
+function warnOfEarlierGrant(all: AuthRoleGetResponse['perm'], { key, rangeEnd }: KeyRange): void {
+  const same = all.filter(
+    (each) => equalBytes(each.key, key) && equalBytes(each.rangeEnd, rangeEnd),
+  );
+  if (new Set(same.map(({ permType }) => permType)).size < 2) return;
+  printErrorLine(
+    'Warning: the role also keeps its earlier permission for these keys. ' +
+      'To narrow it, run role revoke-permission for them, and then this command again.',
+  );
 }
 
 async function revokePermission(invocation: Invocation): Promise<void> {

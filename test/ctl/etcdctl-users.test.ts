@@ -99,6 +99,17 @@ describe('before authentication is enabled', () => {
     ]);
   });
 
+  it('a grant that leaves a wider one in place warns', async () => {
+    const grant = async (...args) =>
+      (await rig.run(['role', 'grant-permission', 'shop', ...args, '/shop'])).stderr;
+    await out(['role', 'add', 'shop']);
+    expect((await grant('read')) + (await grant('--prefix', 'readwrite'))).toBe('');
+    expect(await grant('--prefix', 'read')).toContain('keeps its earlier permission');
+    await out(['role', 'revoke-permission', 'shop', '--prefix', '/shop']);
+    expect(await grant('--prefix', 'read')).toBe('');
+    await out(['role', 'delete', 'shop']);
+  });
+
   it('users get roles', async () => {
     const grant = ['user', 'grant-role', 'ada'];
     expect(await out([...grant, 'r'])).toBe('Role r is granted to user ada\n');
