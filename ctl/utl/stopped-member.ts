@@ -10,7 +10,9 @@ import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile, writeScratchFile } from '../../lib/process/durable-files.ts';
+import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
+import { BboltError } from '../../server/storage/bbolt/page.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
@@ -97,12 +99,30 @@ export async function saveStore(paths: DataPaths, file: string, isSalvage: boole
       await explained(paths, () => salvageInto(paths, target), '');
     } else {
       const read = await readMember(paths, target);
-      if (read.file !== part.path) await writeScratchFile(part.path, createReadStream(read.file));
+      if (read.file !== part.path) {
+        await writeScratchFile(part.path, createReadStream(read.file));
+        checkCopy(part.path, read.file);
+      }
     }
     addHash(part.path);
     await publishFile(part.path, file);
   } finally {
     for (const path of [part.path, scratch]) rmSync(path, { recursive: true, force: true });
+  }
+}
+
+/** Reads every record, because a hash would vouch for the copy of a damaged bbolt file too. */
+function checkCopy(path: string, source: string): void {
+  const file = NODE_FILE_SYSTEM.open(path, 'read');
+  try {
+    const reader = new BboltReader(file);
+    for (const name of reader.bucketNames()) for (const _ of reader.pairs(name));
+  } catch (cause) {
+    if (!(cause instanceof BboltError)) throw cause;
+    const advice = "use another member or a backup, or repair a copy with etcd's bbolt surgery";
+    throw new ExitError(Exit.error, `${source} is damaged: ${cause.message}; ${advice}`, { cause });
+  } finally {
+    file.close();
   }
 }
 

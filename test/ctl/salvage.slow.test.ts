@@ -162,3 +162,18 @@ it.each([1, 2, 3])('reports every loss of five flipped bits, under seed %i', asy
   expect(lost.length).toBeGreaterThanOrEqual(5);
   expect(lost.length).toBeLessThan(300);
 });
+
+it('neither a salvage nor a save calls the copy of a damaged bbolt file good', async () => {
+  await utl.run(['snapshot', 'save', 'whole.db', '--data-dir=whole']);
+  await utl.run(['snapshot', 'restore', 'whole.db', '--data-dir=bbolt']);
+  expect((await utl.run(['snapshot', 'save', 'good.db', '--data-dir=bbolt'])).status).toBe(0);
+  const file = `${utl.directory}/bbolt/member/snap/db`;
+  const bytes = fs.readFileSync(file);
+  const at = bytes.indexOf('FIRST-k20-0-');
+  fs.writeFileSync(file, bytes.fill(0, at, at + 65_536));
+  for (const command of ['salvage', 'save']) {
+    const { status, stderr } = await utl.run(['snapshot', command, 'bad.db', '--data-dir=bbolt']);
+    expect([status, stderr]).toEqual([1, expect.stringContaining('snap/db is damaged: ')]);
+    expect(fs.existsSync(`${utl.directory}/bad.db`)).toBe(false);
+  }
+});
