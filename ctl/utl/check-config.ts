@@ -10,7 +10,7 @@ import { loadMember, SETTINGS_FLAGS } from './member-settings.ts';
 
 export const checkConfigCommand: Command = {
   use: 'check-config [--config-file {file}] [--environment-file {file}] [-- {flags of the member}]',
-  short: "Prints a member's settings with their sources, and fails on any warning",
+  short: "Prints a member's settings with their sources, and fails on mistakes",
   flags: SETTINGS_FLAGS,
   run: checkConfig,
 };
@@ -30,7 +30,8 @@ async function checkConfig(invocation: Invocation): Promise<void> {
     const kind = problem === foreign ? 'refused on this machine' : problem.kind;
     writeOut(`${kind}: ${escapeControls(shorten(problem.text))}\n`);
   }
-  if (problems.some((problem) => problem !== foreign)) throw new SilentExit(Exit.error);
+  if (problems.some((problem) => problem !== foreign && !problem.isAdvice))
+    throw new SilentExit(Exit.error);
   writeOut(`The configuration is valid${foreign ? ' only on a machine with that address' : ''}.\n`);
 }
 

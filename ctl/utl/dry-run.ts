@@ -36,6 +36,8 @@ import { V2Store } from '../../server/v2/store.ts';
 import { checkAddresses, checkDirectories, checkLogFiles, checkPorts } from './start-checks.ts';
 
 export interface Finding {
+  /** A warning that does not fail `check-config`. */
+  readonly isAdvice?: boolean;
   readonly kind: 'refused' | 'change' | 'warning' | 'info';
   readonly text: string;
 }

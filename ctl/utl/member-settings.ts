@@ -81,10 +81,12 @@ function readSmallFile(path: string): string {
   }
 }
 
-function findingsOf({ level, message, fields }: LogNote): readonly Finding[] {
+function findingsOf({ level, message, fields, isAdvice = false }: LogNote): readonly Finding[] {
   if (level === 'info') return [];
   const { error, 'flag-name': _flag, setting: _setting, ...rest } = fields;
   if (typeof error === 'string') return [{ kind: 'refused', text: error }];
   const details = Object.keys(rest).length === 0 ? '' : ` ${JSON.stringify(rest)}`;
-  return [{ kind: level === 'fatal' ? 'refused' : 'warning', text: `${message}${details}` }];
+  return [
+    { kind: level === 'fatal' ? 'refused' : 'warning', text: `${message}${details}`, isAdvice },
+  ];
 }

@@ -14,6 +14,8 @@ export class ConfigError extends Error {
 
 /** A line noted while the configuration is read, when no logger exists yet. */
 export interface LogNote {
+  /** The setting may be meant, so `etcdutl check-config` passes. */
+  readonly isAdvice?: boolean;
   readonly level: 'info' | 'warn' | 'error' | 'fatal';
   readonly message: string;
   readonly fields: LogFields;

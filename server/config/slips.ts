@@ -77,7 +77,8 @@ function noteShellSyntax(
   const advice = SHELL_SYNTAX.find(([pattern]) => pattern.test(value))?.[1];
   if (advice === undefined) return;
   const setting = given.show(name);
-  notes.push(warnNote(`${setting} is ${JSON.stringify(value)}, which ${advice}`, { setting }));
+  const note = warnNote(`${setting} is ${JSON.stringify(value)}, which ${advice}`, { setting });
+  notes.push({ ...note, isAdvice: true });
 }
 
 /** An empty value needs no word where it is the default and protects nothing. */

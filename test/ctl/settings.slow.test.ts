@@ -44,14 +44,17 @@ describe('check-config', () => {
     ['~/data', 'warning: ETCD_DATA_DIR .* begins with a ~'],
     [`$\{HOME}/data`, 'warning: ETCD_DATA_DIR .* includes a variable'],
     ['etcd.env/data', 'refused: .*etcd.env is not a directory'],
-  ])('fails on the data directory %s', async (value, finding) => {
+  ])('reports the data directory %s', async (value, finding) => {
     writeFileSync(join(utl.directory, 'etcd.env'), `ETCD_NAME=a\nETCD_DATA_DIR=${value}\n`);
     const { status, stdout } = await utl.run(['check-config', '--environment-file=etcd.env']);
-    expect([status, stdout]).toEqual([1, expect.stringMatching(finding)]);
+    expect([status, stdout]).toEqual([
+      finding.startsWith('refused') ? 1 : 0,
+      expect.stringMatching(finding),
+    ]);
   });
 
   it('takes a name for a path only if the data directory is named after it', async () => {
-    expect((await check(['--name=$(POD_NAME)'])).status).toBe(0);
+    expect((await check(['--name=$(POD_NAME)'])).stdout).not.toContain('warning: ');
     const { status, stdout } = await utl.run(['check-config', '--', '--name=$(POD_NAME)']);
     expect([status, stdout]).toEqual([1, expect.stringMatching('--name .* includes a variable')]);
   });
