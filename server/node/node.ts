@@ -1,5 +1,5 @@
-// A running member: combines Raft, the store, leases and alarms to serve requests. This file only
-// wires the components together and manages their lifecycle.
+// A running member: combines Raft, the store, leases and alarms to serve requests. This file wires
+// the components together, manages their lifecycle, and decides refusals and timeouts.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { uint64Bytes } from '../../lib/base/bytes.ts';

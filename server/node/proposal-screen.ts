@@ -1,5 +1,6 @@
 // Keeps requests out of the log that would be refused anyway, and enforces lease limits. Also
-// measures quotas in the background, so that the apply rarely has to.
+// measures quotas in the background, so that the apply rarely has to, and delays writes while disk
+// space is being reclaimed.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
