@@ -22,7 +22,7 @@ function runsOf(changed: readonly string[]): string[][] {
   });
 }
 
-it('has folders that exist, a folder for every step, and parts that fit the budget', () => {
+it('the table of folders has folders that exist, a folder for every step, and parts that fit the budget', () => {
   expect(EVERYTHING.filter((path) => !existsSync(path))).toEqual([]);
   const named = Object.values(FOLDERS).flatMap(({ first = [], steps }) => [...first, ...steps]);
   expect(new Set(named)).toEqual(new Set(namesOf(PART_STEPS)));

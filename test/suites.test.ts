@@ -21,7 +21,7 @@ it('gives every suite a script and a step, and every part of CI a step', () => {
   expect(names).toEqual(expect.arrayContaining(steps.flatMap(({ within }) => within ?? [])));
 });
 
-it('is the table in README.md', () => {
+it('the table of suites is the table in README.md', () => {
   const rows = suites.map(([name, { about, page, steps }]) => [
     page === undefined ? `\`${name}\`` : `[\`${name}\`](${page})`,
     about,

@@ -73,13 +73,13 @@ function faultsOf(path: string, text: string): readonly string[] {
     );
 }
 
-it('are plain in pages, charts and samples', () => {
+it('words are plain in pages, charts and samples', () => {
   const files = READ.flatMap(filesIn).filter((path) => !LEFT_OUT.has(path));
   const faults = files.flatMap((path) => faultsOf(path, readFileSync(join(ROOT, path), 'utf8')));
   expect(faults).toEqual([]);
 });
 
-it('are plain in what programs print', () => {
+it('words are plain in what programs print', () => {
   const files = PRINTED.flatMap(filesIn).filter((path) => path.endsWith('.ts'));
   const faults = files.flatMap((path) => {
     const text = readFileSync(join(ROOT, path), 'utf8');

@@ -54,7 +54,7 @@ it.each([
   expect(rewrite(published, [])).toBe(rewrite(page, []));
 });
 
-it('has a row for the processor time of each everyday phase', () => {
+it('the table of headlines has a row for the processor time of each everyday phase', () => {
   const figures = EVERYDAY.headlines.map(({ figure }) => figure);
   for (const { name } of phasesOf(5)) expect(figures).toContain(`${name}: CPU ms/s`);
 });

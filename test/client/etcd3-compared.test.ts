@@ -36,7 +36,7 @@ afterAll(async () => {
   await server.remove();
 });
 
-it('has generated types that are up to date', () => {
+it('the adapter has generated types that are up to date', () => {
   const file = new URL('../../client/etcd3/gen/rpc.ts', import.meta.url);
   expect(readFileSync(file, 'utf8')).toBe(emitEtcd3());
 });
@@ -57,7 +57,7 @@ type Missing = {
   >;
 }[keyof typeof original];
 
-it('has every public member of every class, or this file does not compile', () => {
+it('the adapter has every public member of every class, or this file does not compile', () => {
   const missing: Record<Missing, true> = {};
   expect(missing).toEqual({});
 });

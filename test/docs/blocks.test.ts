@@ -46,7 +46,7 @@ it('accounts for every block of the manual', () => {
   ).toEqual([]);
 });
 
-it('has an outcome for each indented kubectl command', () => {
+it('the manual has an outcome for each indented kubectl command', () => {
   expect(printedCommands()).not.toEqual([]);
 });
 
@@ -60,7 +60,7 @@ it('finds fenced, nested, unlabelled and indented blocks', () => {
   ]);
 });
 
-it('has JSON and YAML that parse', () => {
+it('the manual has JSON and YAML that parse', () => {
   for (const each of BLOCKS) {
     const parse = { json: JSON.parse, yaml: loadAll }[each.language];
     if (parse !== undefined) expect(() => parse(each.text), placeOf(each)).not.toThrow();

@@ -81,7 +81,7 @@ it('a time zone that does not exist is reported', () => {
   expect(JSON.stringify(world.api.cluster?.status)).toContain('Mars/Olympus is not a time zone');
 });
 
-it('is ignored for the generation that is named, and no later one', () => {
+it('the window is ignored for the generation that is named, and no later one', () => {
   const world = changed({ version: '3.7.1' });
   const { api } = world;
   if (api.cluster === undefined) throw new Error('there is no cluster');

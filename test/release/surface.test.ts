@@ -126,7 +126,7 @@ function resources() {
   });
 }
 
-it('has all that was released', async () => {
+it('the public surface has all that was released', async () => {
   const present = new Set([
     ...(await exported()),
     ...(await commands()),

@@ -7,7 +7,7 @@ import { parseFlags } from '../../operator/cli/flags.ts';
 import { versionText } from '../../server/config/usage.ts';
 import { loadProblem, processorProblem } from '../../server/storage/store-addon.ts';
 
-it('is that of the package, beside the version of etcd', () => {
+it('the version is that of the package, beside the version of etcd', () => {
   const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
   expect(RELEASE).toBe(manifest.version);
   const lines = versionText('linux', 'x64', '20.0.0').trimEnd().split('\n');

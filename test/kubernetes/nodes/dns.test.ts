@@ -51,7 +51,7 @@ it.each([
   expect(addressesOf(name, objects)).toEqual(addresses);
 });
 
-it('is understood by a resolver', async () => {
+it('the DNS server is understood by a resolver', async () => {
   const socket = createSocket('udp4', (bytes, { port, address }) => {
     socket.send(answerTo(bytes, objects) ?? '', port, address);
   });

@@ -7,7 +7,7 @@ import { ROOT } from '../../support/paths.ts';
 import { COMBINATIONS } from './combinations.ts';
 import { findExamples } from './examples.ts';
 
-it('has every pair of settings that can exist', () => {
+it('the list of combinations has every pair of settings that can exist', () => {
   const settings = Object.entries({
     auth: ['none', 'password', 'certificate'],
     tls: ['none', 'auto', 'secret'],

@@ -95,7 +95,7 @@ it('lets a short response pass the long ones of its own connection', () => {
   expect([other.ask(1), open('', other.client).ask(0.125)]).toEqual([false, true]);
 });
 
-it('has no reserve where no client can stall', () => {
+it('a pool has no reserve where no client can stall', () => {
   const { open } = rigOf('never');
   open('').holding(16);
   expect(open('').ask(0.25)).toBe(false);

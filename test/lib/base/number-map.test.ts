@@ -12,7 +12,7 @@ const NUMBER = fc.oneof(
   fc.nat(40).map((n) => n * 2 ** 32),
 );
 
-it('is a Map', () => {
+it('a NumberMap behaves like a Map', () => {
   const commands = fc.array(fc.tuple(fc.constantFrom('set', 'delete'), NUMBER), { maxLength: 300 });
   fc.assert(
     fc.property(commands, (list) => {

@@ -102,7 +102,7 @@ describe('a key', () => {
   });
 });
 
-it('is cut where a line would become too long', () => {
+it('the text of a request is cut where a line would become too long', () => {
   const long = new Uint8Array(100_000).fill(0x61);
   expect(rangeText(createRangeRequest({ key: long })).length).toBeLessThan(10_000);
   const op = createRequestOp({ requestPut: createPutRequest({ key }) });

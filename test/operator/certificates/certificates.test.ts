@@ -65,7 +65,7 @@ describe('certificates that were issued', () => {
     listener.close();
   });
 
-  it('tell their names, their authority and their end, which is not after that of the authority', () => {
+  it('report their names, issuer and expiry, and expire no later than the CA', () => {
     const { certificate, problem } = inspect({
       certificate: server.certificate,
       key: server.key,

@@ -62,7 +62,7 @@ it('names the harmless fields that are dropped, and keeps the quota and its mode
   expect(defaultQuotaModeOf(cluster, [])).toBe('in-use');
 });
 
-it('is refused while a schedule encrypts', async () => {
+it('a rollback is refused while a schedule encrypts', async () => {
   rig.put(STATUS);
   const spec = { backup: { clusterName: 'main', encryption: {} } };
   rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdbackupschedules', {

@@ -29,7 +29,7 @@ function put(world: ArchiveWorld, id: bigint, value: string): void {
   );
 }
 
-it('is switched on, rotated and switched off without a gap, and names the keys for each time', async () => {
+it('encryption is switched on, rotated and switched off without a gap, and names the keys for each time', async () => {
   const world = await ArchiveWorld.start();
   expect(headOf(world).format).toBe(3);
   await switchTo(world, 'old');

@@ -572,7 +572,7 @@ tls-max-version: 'TLS1.3'
     expect(errorOf(file(text))).toBe(message);
   });
 
-  it('refuses what is no YAML', () => {
+  it('rejects invalid YAML', () => {
     expect(errorOf(file('a: ['))).toContain('error converting YAML to JSON');
   });
 });

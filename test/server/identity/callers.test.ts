@@ -77,7 +77,7 @@ describe('a certificate', () => {
   });
 });
 
-it('is nobody while authentication is disabled, also with a wrong token', () => {
+it('a caller is nobody while authentication is disabled, also with a wrong token', () => {
   const callers = open(true, false);
   expect(callers.identityOf(call({ token: 'x' }, TLS))).toBeUndefined();
   expect(callers.awaitedIndexOf(call({ token: 'c.6' }))).toBe(0);

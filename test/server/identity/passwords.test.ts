@@ -22,7 +22,7 @@ function verify(passwords: Passwords, password: string, text: string): Promise<b
   });
 }
 
-it('have the form of Go', async () => {
+it('password hashes have the format of Go', async () => {
   const passwords = new Passwords({ cost: 4, threadCount: 2 });
   const text = await hash(passwords, 'pässword');
   expect(text).toMatch(/^\$2a\$04\$[./0-9A-Za-z]{53}$/);
@@ -32,7 +32,7 @@ it('have the form of Go', async () => {
   expect(await verify(passwords, '', await hash(passwords, ''))).toBe(true);
 });
 
-it('have at most 72 bytes when they are set', async () => {
+it('passwords have at most 72 bytes when they are set', async () => {
   const passwords = new Passwords({ cost: 4, threadCount: 2 });
   expect(() => passwords.checkLength('ä'.repeat(37))).toThrow(
     'bcrypt: password length exceeds 72 bytes',
@@ -78,7 +78,7 @@ class HeldBcrypt implements Bcrypt {
   }
 }
 
-it('are taken in turns, and not for a client that has gone', async () => {
+it('passwords are hashed in turns, and not for a client that has gone', async () => {
   const bcrypt = new HeldBcrypt();
   const passwords = new Passwords({ cost: 4, threadCount: 1 }, () => Promise.resolve(bcrypt));
   const ask = (name: string, password: string, finished = false): void =>

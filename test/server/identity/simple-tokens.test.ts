@@ -20,7 +20,7 @@ function open(ttlSeconds = 300): World {
   return { time, tokens, login };
 }
 
-it('have 16 letters, a dot and an index', () => {
+it('simple tokens have 16 letters, a dot and an index', () => {
   const { tokens, login } = open();
   const secret = tokens.newSecret();
   expect(secret).toMatch(/^[a-zA-Z]{16}$/);
@@ -28,7 +28,7 @@ it('have 16 letters, a dot and an index', () => {
   expect(login('ada', secret, 41)).toBe(`${secret}.41`);
 });
 
-it('have the rights of now', () => {
+it('simple tokens have the current rights of their user', () => {
   const { tokens, login } = open();
   const token = login('ada', 'a');
   expect(tokens.holderOf(token, 3)).toEqual({ name: 'ada', revision: 3 });

@@ -58,7 +58,7 @@ it('go on after the longest wait', () => {
   expect(world.told).toEqual([2 ** 60]);
 });
 
-it('are few enough to be kept', () => {
+it('waiting calls are bounded in number and bytes', () => {
   const world = open();
   expect(world.add(6, WAITING_BYTES_MAX)).toBe(true);
   expect(world.add(6, 1)).toBe(false);
@@ -68,7 +68,7 @@ it('are few enough to be kept', () => {
   expect(world.add(7, 0)).toBe(false);
 });
 
-it('that are open streams wait until the member has caught up', () => {
+it('waiting calls that are open streams wait until the member has caught up', () => {
   const world = open();
   const { waiting, time, told } = world;
   world.isBehind = true;

@@ -43,7 +43,7 @@ it.each([
   expect(find(urls, false)).toBe(undefined);
 });
 
-it('is what a peer sees', async () => {
+it('the local address is what a peer sees', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();
   const port = typeof address === 'object' ? address?.port : undefined;

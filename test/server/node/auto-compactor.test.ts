@@ -34,7 +34,7 @@ function run(
   return made;
 }
 
-it('is off without a retention', () => {
+it('automatic compaction is off without a retention', () => {
   expect(createAutoCompactor({ mode: 'periodic', retention: 0 }, 0)).toBeUndefined();
   expect(createAutoCompactor({ mode: 'revision', retention: 0 }, 0)).toBeUndefined();
 });

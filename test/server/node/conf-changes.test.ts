@@ -33,7 +33,7 @@ function add(id: bigint, deadlineMs = 100): void {
   changes.proposeNext();
 }
 
-it('are proposed one at a time, in the order asked', () => {
+it('membership changes are proposed one at a time, in the order asked', () => {
   add(1n);
   add(2n);
   changes.proposeNext();
@@ -46,7 +46,7 @@ it('are proposed one at a time, in the order asked', () => {
   expect(told).toEqual(['1 applied', '2 memberNotFound']);
 });
 
-it('are tried again until there is a leader', () => {
+it('membership changes are tried again until there is a leader', () => {
   isTaken = false;
   add(1n);
   changes.proposeNext();
@@ -55,7 +55,7 @@ it('are tried again until there is a leader', () => {
   expect(proposed).toEqual([1n]);
 });
 
-it('of other members are nobody here', () => {
+it('membership changes of other members answer no local caller', () => {
   add(1n);
   changes.applied(99n, undefined);
   expect(told).toEqual([]);
@@ -81,7 +81,7 @@ it('end with the member', () => {
   expect(told).toEqual(['1 stopped', '2 stopped']);
 });
 
-it('are bounded', () => {
+it('membership changes are bounded', () => {
   for (let id = 1; id <= PENDING_CONF_CHANGES_MAX + 1; id++) add(BigInt(id));
   expect(told).toEqual([`${PENDING_CONF_CHANGES_MAX + 1} tooManyRequests`]);
 });

@@ -15,7 +15,7 @@ function elected() {
 
 const message = (type: number, fields = {}) => createMessage({ type, from: 2n, to: 1n, ...fields });
 
-it('has a leading term only while it leads and hands nothing over', () => {
+it('a member has a leading term only while it leads and hands nothing over', () => {
   const { cluster, node } = elected();
   expect([node.leadingTerm, cluster.get(2).node.leadingTerm]).toEqual([node.currentTerm, 0]);
   node.transferLeadership(2n);

@@ -53,7 +53,7 @@ it('survives acknowledgements that come late', () => {
   expect(cluster.installedCount).toBe(1);
 });
 
-it('is given up where the cluster cannot commit without the member', () => {
+it('a renewal is given up where the cluster cannot commit without the member', () => {
   cluster.get(2).crash(0);
   expect(cluster.get(1).node.resendSnapshot(3n)).toBe(true);
   cluster.propose(1, 'c');
@@ -63,7 +63,7 @@ it('is given up where the cluster cannot commit without the member', () => {
   expect(cluster.commandsOf(3)).toEqual(['a', 'wrong', 'c']);
 });
 
-it('is for members that follow, and begun by the leader alone', () => {
+it('a renewal is for members that follow, and begun by the leader alone', () => {
   expect(cluster.get(2).node.resendSnapshot(3n)).toBe(false);
   expect(cluster.get(1).node.resendSnapshot(1n)).toBe(false);
   expect(cluster.get(1).node.resendSnapshot(7n)).toBe(false);

@@ -177,7 +177,7 @@ it('refuses an input that does not fit its state', () => {
   expect(() => started().machine.copied(true)).toThrow('a copy ends while healthy');
 });
 
-it('is healthy soon after the cause is gone, whatever came before', () => {
+it('a member is healthy soon after the cause is gone, whatever came before', () => {
   const step = fc.record({ isBad: fc.boolean(), peers: fc.nat(2), crashes: fc.nat(5) });
   const property = fc.property(
     fc.array(step, { maxLength: 40 }),

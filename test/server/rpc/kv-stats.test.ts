@@ -41,7 +41,7 @@ function statsOf(method: string, message: Uint8Array): unknown {
   return done.content?.stats();
 }
 
-it('of a put counts one', () => {
+it('the stats of a put count one request', () => {
   const message = encodePutRequest(putOf('a', 'secret', { prevKv: true }));
   expect(statsOf('Put', message)).toMatchObject({
     requestCount: 1,
@@ -61,7 +61,7 @@ it.each([true, false])('of a range counts what was found (serializable: %s)', (s
   });
 });
 
-it('of a deletion counts what was deleted', () => {
+it('the stats of a deletion count the deleted keys', () => {
   const message = encodeDeleteRangeRequest(deleteOf('a', 'c'));
   expect(statsOf('DeleteRange', message)).toMatchObject({
     requestCount: 0,
@@ -71,7 +71,7 @@ it('of a deletion counts what was deleted', () => {
   });
 });
 
-it('of a transaction counts the branch that ran', () => {
+it('the stats of a transaction count the branch that ran', () => {
   const failure = [putOp('a', 'secret'), rangeOp('b')];
   const compare = [compareOf('x', { result: CompareResult.greater })];
   const request = createTxnRequest({ compare, success: [putOp('b')], failure });
@@ -85,7 +85,7 @@ it('of a transaction counts the branch that ran', () => {
   });
 });
 
-it('of a transaction that only reads says the same', () => {
+it('the stats of a transaction that only reads count its branch too', () => {
   const request = createTxnRequest({ success: [rangeOp('a'), rangeOp('b')] });
   expect(statsOf('Txn', encodeTxnRequest(request))).toMatchObject({
     requestCount: 2,
@@ -94,7 +94,7 @@ it('of a transaction that only reads says the same', () => {
   });
 });
 
-it('of a call that failed have no answer; a transaction then has nothing', () => {
+it('the stats of a call that failed have no answer; a transaction then has nothing', () => {
   const message = encodePutRequest(putOf('a', 'secret', { lease: 7n }));
   expect(statsOf('Put', message)).toMatchObject({
     requestBytes: message.length,
@@ -111,7 +111,7 @@ it('of a call that failed have no answer; a transaction then has nothing', () =>
   });
 });
 
-it('are there while a call still waits', () => {
+it('the stats are there while a call still waits', () => {
   world.log.isInstant = false;
   const waiting = callUnary(world.kv, `${KV}Put`, encodePutRequest(putOf('d', 'secret')));
   world.time.settle();
