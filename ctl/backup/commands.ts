@@ -131,7 +131,7 @@ export const checkSourceCommand: Command = {
     { name: 'peer-urls', kind: 'list', initial: '', usage: 'peer URLs of the cluster (required)' },
     text('client-files', 'directory with ca.crt, tls.crt and tls.key for the client URLs'),
     ...['peer-trusted-ca-file', 'peer-cert-file', 'peer-key-file', 'auth-token'].map((name) =>
-      text(name, 'as the member would have it'),
+      text(name, "same as the member's flag of this name"),
     ),
     { name: 'patience', kind: 'duration', initial: '35s', usage: 'how long to retry a peer URL' },
     REPORT,

@@ -8007,7 +8007,7 @@ spec:
                   properties:
                     ports:
                       type: array
-                      description: client, peer.
+                      description: 'Ports that accept both TLS and plain text: client, peer.'
                       items:
                         type: string
                         description: A port.
@@ -8110,7 +8110,7 @@ spec:
                       maxLength: 32
                     digest:
                       type: string
-                      description: Fingerprint of that Event.
+                      description: Fingerprint of the last Waiting Event.
                       maxLength: 32
                   required:
                     - since
@@ -8211,9 +8211,7 @@ spec:
                         description: Whether it answers, has a leader and belongs to this cluster.
                       fitness:
                         type: string
-                        description: >-
-                          Set if it is healthy, but slow, short of space or damaged: slow, short,
-                          damaged.
+                        description: 'Problem of a serving member: slow, short (of disk space) or damaged.'
                         maxLength: 253
                       version:
                         type: string
@@ -8264,7 +8262,7 @@ spec:
                         maxLength: 64
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                         enum:
                           - 'True'
                           - 'False'
@@ -8529,7 +8527,9 @@ spec:
                                 x-kubernetes-list-type: atomic
                               until:
                                 type: string
-                                description: Later times do not need it; absent while the latest write does.
+                                description: >-
+                                  Last restorable time that needs this key. Absent while the key is
+                                  in use.
                                 maxLength: 32
                             required:
                               - recipients
@@ -8681,7 +8681,9 @@ spec:
                                   x-kubernetes-list-type: atomic
                                 until:
                                   type: string
-                                  description: Later times do not need it; absent while the latest write does.
+                                  description: >-
+                                    Last restorable time that needs this key. Absent while the key
+                                    is in use.
                                   maxLength: 32
                               required:
                                 - recipients
@@ -8788,7 +8790,9 @@ spec:
                             x-kubernetes-list-type: atomic
                           until:
                             type: string
-                            description: Later times do not need it; absent while the latest write does.
+                            description: >-
+                              Last restorable time that needs this key. Absent while the key is in
+                              use.
                             maxLength: 32
                         required:
                           - recipients
@@ -8996,7 +9000,7 @@ spec:
                       maxLength: 253
                     defragmentingBytes:
                       type: integer
-                      description: Size of its database before.
+                      description: Database size of the member before its defragmentation.
                       format: int64
                     defragmentedAt:
                       type: string
@@ -9030,7 +9034,7 @@ spec:
                   maxLength: 32
                 lastGrowth:
                   type: string
-                  description: Time of that request.
+                  description: Time of the last request to expand the volumes.
                   maxLength: 32
               default:
                 observedGeneration: -1

@@ -276,7 +276,7 @@ spec:
                         maxLength: 64
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                         enum:
                           - 'True'
                           - 'False'

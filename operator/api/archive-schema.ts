@@ -61,7 +61,7 @@ export const KEY_SCHEMA: Schema = record(
     recipients: recipientNames(
       'The private key of any one is enough. Empty: files without encryption.',
     ),
-    until: text('Later times do not need it; absent while the latest write does.', {
+    until: text('Last restorable time that needs this key. Absent while the key is in use.', {
       maxLength: 32,
     }),
   },

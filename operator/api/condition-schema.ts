@@ -5,7 +5,7 @@ export const CONDITION_SCHEMA: Schema = record(
   'A condition.',
   {
     type: text('Kind of condition.', { maxLength: 64 }),
-    status: text('Whether it holds.', { enum: ['True', 'False', 'Unknown'] }),
+    status: text('Status of the condition.', { enum: ['True', 'False', 'Unknown'] }),
     observedGeneration: { ...whole('Generation that the condition is based on.'), format: 'int64' },
     lastTransitionTime: {
       type: 'string',

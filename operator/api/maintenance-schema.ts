@@ -59,6 +59,9 @@ export const SPACE_STATUS_SCHEMA: Schema = record('State of database maintenance
   compacted: text('Time of the last compaction for it.', { maxLength: 32 }),
   compactedRevision: { ...whole('Revision of that compaction.'), format: 'int64' },
   defragmenting: text('Name of the member whose defragmentation has not shown an effect yet.'),
-  defragmentingBytes: { ...whole('Size of its database before.'), format: 'int64' },
+  defragmentingBytes: {
+    ...whole('Database size of the member before its defragmentation.'),
+    format: 'int64',
+  },
   defragmentedAt: text('Start of the last defragmentation.', { maxLength: 32 }),
 });

@@ -59,7 +59,7 @@ export const CONDITION_REASONS = {
   ClusterIdMismatch:
     'A member reports another cluster ID than status.clusterID. It is taken out of the client Service and otherwise left alone; find out what its volume holds before deleting it.',
   Restarting:
-    'The quorum is away as planned: one or two voters cannot hide a restart, or the cluster is waking. If a member fails to start, or after five minutes, this becomes QuorumLost.',
+    'The cluster is briefly unavailable: a restart interrupts a cluster of one or two voters, or the cluster is waking. If a member fails to start, or after five minutes, this becomes QuorumLost.',
   // Ready
   AllMembersReady: 'Every member is healthy and matches spec. Nothing to do.',
   MembersNotReady: 'Some members are unhealthy or do not exist yet. See Degraded and Progressing.',
@@ -241,7 +241,7 @@ export const CONDITION_REASONS = {
   ArchivePending:
     'The leader has not begun the archive yet, or does not answer at port 2381 (network policies). Wait; if this persists, its log says why.',
   ArchiveBehind:
-    'The leader cannot write to the archive: what was written since would be lost with the cluster. Its log says why, most often keys, certificates or a bucket that is missing. Members catch up by themselves for as long as they remember what is missing: 16 MiB of log with a memory limit of 256Mi, and up to 64 MiB from 640Mi on.',
+    'The leader cannot write to the archive: what was written since would be lost with the cluster. Its log says why, most often keys, certificates or a bucket that is missing. The archive catches up from the Raft log, which members keep up to half of the unused quota. A longer outage leaves a gap.',
   BaseNotVerified:
     'The leader could not restore the newest base and the log after it as a test; its log says why. After damage it writes a new base by itself. If disk space or memory is short, raise storage.size or the memory limit, or set archive.verify to false.',
   ArchiveNotSupported:

@@ -50,9 +50,7 @@ const MEMBER_ENTRY = record(
     role: text('Role in the member list.', { enum: ['Leader', 'Voter', 'Learner', 'None'] }),
     phase: text('Phase of its EtcdMember.', { enum: [...MEMBER_PHASES] }),
     healthy: flag('Whether it answers, has a leader and belongs to this cluster.'),
-    fitness: text(
-      'Set if it is healthy, but slow, short of space or damaged: slow, short, damaged.',
-    ),
+    fitness: text('Problem of a serving member: slow, short (of disk space) or damaged.'),
     version: text('Running version.'),
     image: text('Image that its Pod was created with.', { maxLength: 1024 }),
     dbSizeBytes: { ...whole('Size of its database, updated in steps.'), format: 'int64' },
@@ -77,7 +75,11 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
   opened: record(
     'Ports that accept both TLS and plain text while TLS is being enabled or disabled.',
     {
-      ports: list('client, peer.', text('A port.', { enum: [...SURFACES] }), 2),
+      ports: list(
+        'Ports that accept both TLS and plain text: client, peer.',
+        text('A port.', { enum: [...SURFACES] }),
+        2,
+      ),
       since: text('Time from which all members use the new URL scheme.', { maxLength: 32 }),
     },
     { required: ['ports', 'since'] },
@@ -126,7 +128,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     {
       since: text('Start time.', { maxLength: 32 }),
       reportedAt: text('Time of the last Event about it.', { maxLength: 32 }),
-      digest: text('Fingerprint of that Event.', { maxLength: 32 }),
+      digest: text('Fingerprint of the last Waiting Event.', { maxLength: 32 }),
     },
     { required: ['since'] },
   ),
@@ -172,5 +174,5 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
   growthSize: text('Last requested size of volumes, while one is smaller.', {
     maxLength: 32,
   }),
-  lastGrowth: text('Time of that request.', { maxLength: 32 }),
+  lastGrowth: text('Time of the last request to expand the volumes.', { maxLength: 32 }),
 });

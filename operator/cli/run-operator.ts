@@ -90,7 +90,7 @@ export async function runOperator(
   });
   const namespace = config.leaderElectionNamespace ?? connection.namespace ?? 'default';
   const election = new LeaderElection({ api, namespace, name: LEASE_NAME, identity, log });
-  log('info', 'the operator starts', {
+  log('info', 'starting the operator', {
     server: connection.server.href,
     watchNamespace: config.watchNamespace ?? '(all)',
     identity,
@@ -99,7 +99,7 @@ export async function runOperator(
     // A stop request does not wait for an unavailable API server.
     await Promise.race([store.start(ended.signal), aborted(stop)]);
     if (stop.aborted) return 0;
-    log('info', 'everything is listed', { clusters: store.caches.EtcdCluster.size });
+    log('info', 'caches synced', { clusters: store.caches.EtcdCluster.size });
     const act = (): void => {
       gate.isActing = true;
       for (const { metadata } of store.caches.EtcdCluster.all()) {
@@ -219,7 +219,7 @@ async function lead(parts: Leading): Promise<number> {
   const { config, loops, election, events, metrics, log, stop, act } = parts;
   if (config.leaderElect) await election.acquire(stop);
   if (stop.aborted) return 0;
-  log('info', 'acting');
+  log('info', 'starting the controllers');
   metrics.setLeader(true);
   act();
   // Keep renewing until all rounds have ended, and release the Lease only then.

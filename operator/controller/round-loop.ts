@@ -123,7 +123,7 @@ export class RoundLoop {
         // Cap the backoff so that the status stays fresh. The earlier time wins.
         this.#queue.addAfter(text, this.#spread(STATUS_AGE_MS_MAX));
         const error = messageOf(result.cause);
-        log.error('round failed', { namespace, name, action: result.action, error, retryMs });
+        log.error('reconcile failed', { namespace, name, action: result.action, error, retryMs });
       }
     }
   }

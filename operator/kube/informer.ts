@@ -155,7 +155,7 @@ export class Informer<T extends Stored> {
     this.#failures += 1;
     const waitMs = retryWaitMs(this.#failures, RETRY_MS_MAX);
     const fields = { kind: resource.plural, error: errorText(error), retryInMs: waitMs };
-    log('warn', 'a watch broke', fields);
+    log('warn', 'watch failed; retrying', fields);
     await outage.wait(waitMs, signal);
   }
 }

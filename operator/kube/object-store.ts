@@ -137,7 +137,7 @@ export class ObjectStore {
       try {
         await this.#discovery.refresh(signal);
       } catch (error) {
-        this.#options.log('warn', 'the server was not asked', { error: errorText(error) });
+        this.#options.log('warn', 'failed to query the API server', { error: errorText(error) });
       }
       await Promise.all(this.#followOptional(signal));
     }
@@ -150,7 +150,7 @@ export class ObjectStore {
         await this.#discovery.refresh(signal);
         return;
       } catch (error) {
-        this.#options.log('warn', 'the server does not answer', { error: errorText(error) });
+        this.#options.log('warn', 'the API server is unreachable', { error: errorText(error) });
         await pause(RETRY_MS_MIN, signal);
       }
     }

@@ -119,10 +119,13 @@ class MemberSearch {
       addresses = await this.#dns.addresses(host);
     } catch (cause) {
       // etcd omits such a member, and so forms a different cluster than the peers that resolve it.
-      this.#logger.warn('failed to resolve a member found in SRV records; taken for another one', {
-        host,
-        error: messageOf(cause),
-      });
+      this.#logger.warn(
+        'failed to resolve a member found in SRV records; assuming that it is not this member',
+        {
+          host,
+          error: messageOf(cause),
+        },
+      );
       return undefined;
     }
     for (const address of addresses) {

@@ -146,7 +146,7 @@ export interface EtcdBackupStatus {
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;
-    /** Whether it holds. */
+    /** Status of the condition. */
     readonly status: 'True' | 'False' | 'Unknown';
     /** Generation that the condition is based on. */
     readonly observedGeneration?: number;
@@ -307,7 +307,7 @@ export interface EtcdBackupScheduleStatus {
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;
-    /** Whether it holds. */
+    /** Status of the condition. */
     readonly status: 'True' | 'False' | 'Unknown';
     /** Generation that the condition is based on. */
     readonly observedGeneration?: number;

@@ -596,7 +596,7 @@ export interface EtcdClusterStatus {
   readonly encrypted?: readonly ('client' | 'peer')[];
   /** Ports that accept both TLS and plain text while TLS is being enabled or disabled. */
   readonly opened?: {
-    /** client, peer. */
+    /** Ports that accept both TLS and plain text: client, peer. */
     readonly ports: readonly ('client' | 'peer')[];
     /** Time from which all members use the new URL scheme. */
     readonly since: string;
@@ -635,7 +635,7 @@ export interface EtcdClusterStatus {
     readonly since: string;
     /** Time of the last Event about it. */
     readonly reportedAt?: string;
-    /** Fingerprint of that Event. */
+    /** Fingerprint of the last Waiting Event. */
     readonly digest?: string;
   };
   /** Present while the quorum is away for a planned restart. */
@@ -678,7 +678,7 @@ export interface EtcdClusterStatus {
     readonly phase: 'Pending' | 'Joining' | 'Syncing' | 'Voter' | 'Leaving' | 'Replacing' | 'Dormant';
     /** Whether it answers, has a leader and belongs to this cluster. */
     readonly healthy: boolean;
-    /** Set if it is healthy, but slow, short of space or damaged: slow, short, damaged. */
+    /** Problem of a serving member: slow, short (of disk space) or damaged. */
     readonly fitness?: string;
     /** Running version. */
     readonly version?: string;
@@ -695,7 +695,7 @@ export interface EtcdClusterStatus {
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;
-    /** Whether it holds. */
+    /** Status of the condition. */
     readonly status: 'True' | 'False' | 'Unknown';
     /** Generation that the condition is based on. */
     readonly observedGeneration?: number;
@@ -802,7 +802,7 @@ export interface EtcdClusterStatus {
       readonly keys?: readonly {
         /** The private key of any one is enough. Empty: files without encryption. */
         readonly recipients: readonly string[];
-        /** Later times do not need it; absent while the latest write does. */
+        /** Last restorable time that needs this key. Absent while the key is in use. */
         readonly until?: string;
       }[];
       /** Time ranges, oldest first. */
@@ -859,7 +859,7 @@ export interface EtcdClusterStatus {
       readonly keys?: readonly {
         /** The private key of any one is enough. Empty: files without encryption. */
         readonly recipients: readonly string[];
-        /** Later times do not need it; absent while the latest write does. */
+        /** Last restorable time that needs this key. Absent while the key is in use. */
         readonly until?: string;
       }[];
       /** Time ranges, oldest first. */
@@ -897,7 +897,7 @@ export interface EtcdClusterStatus {
     readonly keys?: readonly {
       /** The private key of any one is enough. Empty: files without encryption. */
       readonly recipients: readonly string[];
-      /** Later times do not need it; absent while the latest write does. */
+      /** Last restorable time that needs this key. Absent while the key is in use. */
       readonly until?: string;
     }[];
     /** When the newest base and the log after it were last restored as a test. */
@@ -984,7 +984,7 @@ export interface EtcdClusterStatus {
     readonly compactedRevision?: number;
     /** Name of the member whose defragmentation has not shown an effect yet. */
     readonly defragmenting?: string;
-    /** Size of its database before. */
+    /** Database size of the member before its defragmentation. */
     readonly defragmentingBytes?: number;
     /** Start of the last defragmentation. */
     readonly defragmentedAt?: string;
@@ -1002,6 +1002,6 @@ export interface EtcdClusterStatus {
   readonly volumeSize?: string;
   /** Last requested size of volumes, while one is smaller. */
   readonly growthSize?: string;
-  /** Time of that request. */
+  /** Time of the last request to expand the volumes. */
   readonly lastGrowth?: string;
 }

@@ -75,7 +75,7 @@ export interface EtcdUserStatus {
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;
-    /** Whether it holds. */
+    /** Status of the condition. */
     readonly status: 'True' | 'False' | 'Unknown';
     /** Generation that the condition is based on. */
     readonly observedGeneration?: number;

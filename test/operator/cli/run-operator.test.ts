@@ -47,7 +47,7 @@ function run(server: string, ...flags: readonly string[]): Promise<number> {
 describe('the operator', () => {
   it('ends with 0 when it is told to while nobody answers', async () => {
     const ended = run('http://127.0.0.1:1');
-    await expect.poll(() => lines).toContain('the server does not answer');
+    await expect.poll(() => lines).toContain('the API server is unreachable');
     stop.abort();
     expect(await ended).toBe(0);
   });
@@ -55,7 +55,7 @@ describe('the operator', () => {
   it('takes the Lease, acts, and gives it back', async () => {
     const server = new FakeApiServer();
     const ended = run(await server.start());
-    await expect.poll(() => lines).toContain('acting');
+    await expect.poll(() => lines).toContain('starting the controllers');
     expect(server.objects.get(LEASE)?.['spec']).toMatchObject({
       holderIdentity: expect.stringContaining('_'),
     });
@@ -66,7 +66,7 @@ describe('the operator', () => {
     await server.stop();
   });
 
-  it('tells what it has still to tell when its Lease is lost, and ends with 1', async () => {
+  it('flushes pending Events and exits with 1 when it loses its Lease', async () => {
     const server = new FakeApiServer();
     const told = (): readonly string[] =>
       [...server.objects.keys()].filter((key) => key.startsWith(EVENTS));
