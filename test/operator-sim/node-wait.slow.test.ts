@@ -192,8 +192,27 @@ it('a roll leaves a tainted node for one that only the new spec selects', () => 
   expect([trial.isSettled(), trial.world.podsOn('node0')]).toEqual([true, []]);
 });
 
-it.each(['taint', 'cordon'])('a move by %s to a pool with fewer zones ends', (closure) => {
-  const trial = new Trial(['local', closure, 'zones']);
+it('a second cordon does not cost the spread over zones', () => {
+  const { trial, isKept } = drained('cordon zones', (trial) => {
+    trial.world.addNode('spare', 'c');
+    trial.close('node1');
+  });
+  trial.run(45);
+  expect(isKept()).toBe(true);
+});
+
+it('refused writes do not cost a static volume on a tainted node among full ones', () => {
+  const { trial, world, name, isKept } = drained('taint quota small-nodes', ({ world }) =>
+    world.addNode('spare'),
+  );
+  world.api.claims.get(`data-${name}`).spec.volumeName = 'disk-1';
+  trial.beginChanges();
+  trial.run(20);
+  expect(isKept()).toBe(true);
+});
+
+it('a move by taint to a pool with fewer zones ends', () => {
+  const trial = new Trial(['local', 'taint', 'zones']);
   for (const [i, zone] of [...'aac'].entries()) trial.world.addNode(`spare${i}`, zone);
   for (const node of trial.oldNodes) trial.close(node);
   expect(trial.oldNodes.filter((node) => !trial.drain(node, 45))).toEqual([]);
@@ -204,6 +223,6 @@ it('the quota grows while the Pod of a replaced member stays on its dead node', 
   trial.world.setPower('node0', false);
   trial.run(30);
   trial.beginChanges();
-  trial.run(15);
+  trial.run(5);
   expect([trial.world.api.pods.size, trial.world.takesWrites()]).toEqual([4, true]);
 });

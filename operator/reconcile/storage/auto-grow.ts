@@ -80,7 +80,8 @@ export function defaultQuotaIn(view: ClusterView): Pick<EtcdClusterStatus, 'defa
 
 /** True while an expansion or a quota increase is in progress and likely to succeed. */
 export function isGrowing(view: ClusterView): boolean {
-  const { cluster, members, nowMs, spec } = view;
+  const { cluster, nowMs, spec } = view;
+  const members = remainingMembers(view);
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? 0;
   if (nowMs - sinceMs >= GROWTH_MS_MAX) return false;
   if (nowMs - sinceMs >= WAIT_REPORT_MS && refusedGrowth(view).length > 0) return false;

@@ -27,9 +27,10 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
   if (view.observed.listedNodes === 'all') {
     // The voters of a closed pool may yet leave their zones, and their drains wait for this member.
-    const closure = ownClosure(view, member);
+    const closures = otherVoters(view, member).map((other) => ownClosure(view, other));
     const isPoolClosed =
-      closure && otherVoters(view, member).some((other) => ownClosure(view, other) === closure);
+      closures.every(Boolean) ||
+      (ownClosure(view, member) === 'tainted' && closures.includes('tainted'));
     const possible = isPoolClosed ? free : equal;
     return possible.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
   }

@@ -70,9 +70,10 @@ export function nodeWaitOf(view: ClusterView, member: MemberView): NodeWait | un
 /** While refused writes need the voter, any node will do. */
 function isUrgent(view: ClusterView, member: MemberView, pod: Pod): boolean {
   // Without a provisioner, a new member may get no volume. Only a taint, which may be permanent,
-  // justifies that risk.
+  // justifies that risk, and only if the new member can use every node.
   const isStatic = member.claim !== undefined && hasStaticVolume(member.claim);
-  if (isStatic && ownClosure(view, member) !== 'tainted') return false;
+  const isOnlyTainted = ownClosure(view, member) === 'tainted' && schedulerReportOf(pod).full === 0;
+  if (isStatic && !isOnlyTainted) return false;
   return doWritesNeedAbsentVoter(view) && hasAnyPlace(view, member, pod);
 }
 
