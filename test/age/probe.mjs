@@ -22,7 +22,7 @@ const LEAKS = {
 if (isMainThread && !process.argv[1]?.includes('verify-base')) serve();
 
 function serve() {
-  setFlagsFromString('--expose-gc');
+  setFlagsFromString(`--expose-gc ${process.env['AGE_V8_FLAGS'] ?? ''}`);
   const [collect, countTimers, mallocBytes] = [runInNewContext('gc'), trackTimers(), loadMalloc()];
   const answer = async (socket, leak) => {
     plant(leak);
