@@ -13,6 +13,7 @@ import type { Lessor } from '../lease/lessor.ts';
 import type { Proposer } from './api.ts';
 import type { LeaseTime } from './lease-clock.ts';
 import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from './limits.ts';
+import type { Caller } from './proposals.ts';
 import type { RequestIdGenerator } from './request-id.ts';
 
 export interface LeaseTimes {
@@ -79,19 +80,26 @@ export class LeaseAccess {
   }
 
   /** The new time to live in seconds, from this member or from the leader. */
-  renew(id: bigint, done: (result: number | EtcdError) => void): void {
+  renew(id: bigint, done: (result: number | EtcdError) => void, caller?: Caller): void {
     this.#ask(
       (answer) => this.renewHere(id, answer),
       (answer) => this.#deps.leader.renew(id, answer),
       done,
+      caller,
     );
   }
 
-  timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseTimes | EtcdError) => void): void {
+  timeToLive(
+    id: bigint,
+    withKeys: boolean,
+    done: (result: LeaseTimes | EtcdError) => void,
+    caller?: Caller,
+  ): void {
     this.#ask(
       (answer) => this.timeToLiveHere(id, withKeys, answer),
       (answer) => this.#deps.leader.timeToLive(id, withKeys, answer),
       done,
+      caller,
     );
   }
 
@@ -204,6 +212,7 @@ export class LeaseAccess {
     here: (done: (result: T | EtcdError) => void) => void,
     atLeader: (done: (result: T | EtcdError) => void) => void,
     done: (result: T | EtcdError) => void,
+    caller: Caller | undefined,
   ): void {
     const { lessor, clock, scheduler, requestTimeoutMs, hasLeader } = this.#deps;
     const deadlineMs = clock.monotonicMs() + requestTimeoutMs;
@@ -220,6 +229,7 @@ export class LeaseAccess {
     };
     const onRemote = (remote: T | EtcdError): void => {
       if (isFinal(remote)) done(remote);
+      else if (caller?.finished) done(new EtcdError('canceled'));
       else if (clock.monotonicMs() < deadlineMs) scheduler.after(LEADER_RETRY_MS, attempt);
       else done(new EtcdError(hasLeader() ? 'timeout' : 'noLeader'));
     };

@@ -82,6 +82,7 @@ export class ProposalScreen {
   /** This member may be behind: a permission may have been granted, or space freed. */
   #confirm(proposal: Proposal, listener: ProposalListener): void {
     this.#deps.readIndex({
+      caller: listener.caller,
       onReadable: (error) => {
         const refusal = error ?? this.#refusal(proposal);
         if (refusal === undefined) this.#propose(proposal, listener);

@@ -10,8 +10,10 @@ import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from './limits.ts';
 export interface ReadListener {
   /** The read confirms this member's leadership, and fails with `leaderChanged` when that ends. */
   readonly confirmsLeadership?: true;
-  /** While this call is open, only the wait for the index times out, not the wait to apply it. */
-  readonly patientCall?: { readonly finished: boolean } | undefined;
+  /** Once this call has ended, the read fails with `canceled` at the next tick. */
+  readonly caller?: { readonly finished: boolean } | undefined;
+  /** Only the wait for the index times out, not the wait to apply it. Needs `caller`. */
+  readonly isPatient?: boolean;
   /** `askedMs` is when the read index was requested (monotonic); undefined if it never was. */
   onReadable(error: EtcdError | undefined, askedMs?: number): void;
 }
@@ -103,6 +105,7 @@ export class ReadIndexQueue {
 
   /** Retries unanswered batches and fails expired ones. */
   tick(nowMs: number): void {
+    this.#dropCanceled();
     while (this.#batches.length > 0 && (this.#batches[0] as ReadBatch).deadlineMs <= nowMs) {
       const batch = this.#batches.shift();
       if (batch !== undefined) this.#expire(batch, nowMs);
@@ -152,9 +155,21 @@ export class ReadIndexQueue {
     for (const listener of arrived) this.#end(listener, error);
   }
 
+  /** Canceled calls have given up their streams, so nothing else limits the memory they hold. */
+  #dropCanceled(): void {
+    const isCanceled = ({ caller }: ReadListener): boolean => caller?.finished === true;
+    for (const batch of this.#batches) {
+      const canceled = batch.listeners.filter(isCanceled);
+      if (canceled.length === 0) continue;
+      batch.listeners = batch.listeners.filter((listener) => !isCanceled(listener));
+      const error = new EtcdError('canceled');
+      const askedMs = batch.deadlineMs - this.#timeoutMs;
+      for (const listener of canceled) this.#end(listener, error, askedMs);
+    }
+  }
+
   #expire(batch: ReadBatch, nowMs: number): void {
-    const stays = ({ patientCall }: ReadListener): boolean =>
-      batch.index >= 0 && patientCall?.finished === false;
+    const stays = ({ isPatient }: ReadListener): boolean => batch.index >= 0 && isPatient === true;
     const listeners = batch.listeners.filter(stays);
     if (listeners.length > 0) {
       this.#batches.push({ ...batch, listeners, deadlineMs: nowMs + this.#timeoutMs });

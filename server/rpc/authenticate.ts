@@ -60,8 +60,9 @@ export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
   const { name, password } = decodeAuthenticateRequest(call.message);
   const login = new LoginCall(deps, call, name, password);
   deps.proposer.readIndex({
+    caller: call,
     // etcd: read.go waits for a lagging member without a timeout.
-    patientCall: isClientV3(call) ? call : undefined,
+    isPatient: isClientV3(call),
     onReadable: (error) => {
       if (error === undefined) login.check();
       else failLogin(call, error);

@@ -91,7 +91,7 @@ function list(deps: ClusterServiceDeps, call: UnaryCall): void {
     }
   };
   const { linearizable } = decodeMemberListRequest(call.message);
-  if (linearizable) deps.proposer.readIndex({ onReadable: respond });
+  if (linearizable) deps.proposer.readIndex({ caller: call, onReadable: respond });
   else respond(undefined);
 }
 

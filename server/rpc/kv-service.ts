@@ -225,6 +225,10 @@ class RangeCall implements ReadListener, CallContent {
     call.content = this;
   }
 
+  get caller(): UnaryCall {
+    return this.#call;
+  }
+
   onReadable(error: EtcdError | undefined, askedMs?: number): void {
     if (error === undefined) {
       this.#askedMs = askedMs;
@@ -322,6 +326,10 @@ class ReadTxnCall implements ReadListener, CallContent {
     this.#call = call;
     this.#request = request;
     call.content = this;
+  }
+
+  get caller(): UnaryCall {
+    return this.#call;
   }
 
   onReadable(error: EtcdError | undefined): void {

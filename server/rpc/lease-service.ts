@@ -30,8 +30,13 @@ import { failCall, unary, withEmptyRequest } from './status.ts';
 export interface LeaseKeeping {
   nextLeaseId(): bigint;
   /** Yields the new TTL in seconds, or an error such as leaseNotFound. */
-  renew(id: bigint, done: (result: number | EtcdError) => void): void;
-  timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseTimes | EtcdError) => void): void;
+  renew(id: bigint, done: (result: number | EtcdError) => void, caller: GrpcCall): void;
+  timeToLive(
+    id: bigint,
+    withKeys: boolean,
+    done: (result: LeaseTimes | EtcdError) => void,
+    caller: GrpcCall,
+  ): void;
   /** Sorted by the time they have left. */
   list(done: (ids: readonly bigint[] | EtcdError) => void): void;
 }
@@ -120,11 +125,11 @@ function timeToLive(deps: LeaseServiceDeps, call: UnaryCall): void {
   const identity = keys ? unlessOutdated(deps.access, user) : user;
   const { rules } = deps.access;
   const { revision } = rules;
-  const look = (): void =>
-    deps.leases.timeToLive(id, keys, (result) => {
-      const isOld = keys && rules.isEnabled && rules.revision !== revision;
-      answerTimeToLive(deps, call, id, isOld ? new EtcdError('authOldRevision') : result);
-    });
+  const answer = (result: LeaseTimes | EtcdError): void => {
+    const isOld = keys && rules.isEnabled && rules.revision !== revision;
+    answerTimeToLive(deps, call, id, isOld ? new EtcdError('authOldRevision') : result);
+  };
+  const look = (): void => deps.leases.timeToLive(id, keys, answer, call);
   // Any user may see the TTL, but listing the keys requires read permission on them.
   if (!rules.isEnabled || !keys) look();
   else deps.rights.check(identity, [id], 'read', (refusal) => goOn(call, refusal, look));
@@ -218,10 +223,11 @@ class KeepAliveStream implements BidiListener {
     // etcd: the header is taken before the renewal, so that its revision is one the lease was alive
     // at.
     const revision = this.#deps.revision();
-    this.#deps.leases.renew(id, (result) => {
+    const answer = (result: number | EtcdError): void => {
       this.#waiting--;
       this.#answer(call, id, revision, result);
-    });
+    };
+    this.#deps.leases.renew(id, answer, call);
   }
 
   /** Renewal requires write permission on all keys of the lease. */

@@ -101,6 +101,7 @@ function start(deps: RangeStreamDeps, call: ServerStreamCall, request: RangeRequ
     return;
   }
   deps.proposer.readIndex({
+    caller: call,
     onReadable: (error) => {
       if (error !== undefined) failCall(call, error);
       else stream.begin();

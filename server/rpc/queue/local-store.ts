@@ -121,6 +121,7 @@ export class LocalStore {
   /** Sees all writes committed before the call. */
   readLinearizable(request: RangeRequest, caller: Waiting, done: Done<RangeResult>): void {
     this.#deps.proposer.readIndex({
+      caller,
       onReadable: (error) => {
         if (error === undefined) this.readLocal(request, caller, done);
         else done(error);

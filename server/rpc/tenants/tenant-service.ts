@@ -52,6 +52,7 @@ export function createTenantService(deps: TenantServiceDeps): ServiceTable {
 
 function whenCurrent({ proposer }: TenantServiceDeps, call: UnaryCall, act: () => void): void {
   proposer.readIndex({
+    caller: call,
     onReadable: (error) => (error === undefined ? attempt(call, act) : failCall(call, error)),
   });
 }

@@ -106,6 +106,19 @@ function look(id: bigint, withKeys = false): LeaseTimes | string {
   return seen;
 }
 
+it('stops asking for a leader once the call has ended', () => {
+  const caller = { finished: false };
+  const codes: string[] = [];
+  const done = (result) => codes.push(result.code);
+  access.renew(1n, done, caller);
+  access.timeToLive(1n, false, done, caller);
+  time.advance(1000);
+  expect(codes).toEqual([]);
+  caller.finished = true;
+  time.advance(100);
+  expect(codes).toEqual(['canceled', 'canceled']);
+});
+
 describe('expiry', () => {
   it('counts from the turn of the grant, not from the next pass', () => {
     keeper.promote();

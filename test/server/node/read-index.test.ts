@@ -45,6 +45,23 @@ function answer(question: number, index: number): void {
   queue.answered([{ context: asked[question] ?? new Uint8Array(0), index }]);
 }
 
+it.each([false, true])('lets go of a canceled read (its index is known: %s)', (hasIndex) => {
+  const caller = { finished: false };
+  queue.add({ caller, isPatient: true, onReadable: (error) => served.push(error?.code) });
+  read('other');
+  queue.ask(0);
+  if (hasIndex) answer(0, 5);
+  queue.tick(100);
+  expect(served).toEqual([]);
+  caller.finished = true;
+  queue.tick(200);
+  expect(queue.pendingCount).toBe(1);
+  answer(0, 5);
+  applied = 5;
+  queue.serve();
+  expect(served).toEqual(['canceled', 'other']);
+});
+
 describe('a turn', () => {
   it('asks once for all reads of it', () => {
     read('a');
