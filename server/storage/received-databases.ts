@@ -71,20 +71,34 @@ export class ReceivedDatabases<Sink extends RecordSink> {
     if (!areFiles && readStreamMark(head) === undefined) {
       return receiveDatabase(chunks, path, mayRest, onSynced);
     }
-    const { replacer } = this.#store;
     const { generation, sizeBytes, filledMs } = await (areFiles
       ? this.#adoptFiles(chunks, index, sink)
       : this.#importStream(chunks, head, sink));
     onSynced((performance.now() - filledMs) / 1000);
-    // An earlier copy may be in the middle of its installation.
-    const kept = this.#generations.get(index) ?? generation;
-    this.#generations.set(index, kept);
-    if (kept === generation) this.#filled = sink && { index, sink };
-    const named = this.#naming.then(() => writePointer(path, generationNumber(kept.path)));
+    const named = this.#naming.then(() => this.#keep(index, generation, sink));
     this.#naming = named.catch(() => undefined);
-    if (kept !== generation) await replacer.discard(generation);
     await named;
     return sizeBytes;
+  }
+
+  /** Writes the pointer. A generation without one would only take the room of the next copy. */
+  async #keep(index: number, generation: Generation, sink?: Sink): Promise<void> {
+    const { replacer } = this.#store;
+    const name = ({ path }: Generation): Promise<void> =>
+      writePointer(this.#pathOf(index), generationNumber(path));
+    // An earlier copy may be in the middle of its installation.
+    const earlier = this.#generations.get(index);
+    if (earlier !== undefined) return name(earlier).finally(() => replacer.discard(generation));
+    this.#generations.set(index, generation);
+    this.#filled = sink && { index, sink };
+    try {
+      await name(generation);
+    } catch (error) {
+      this.#generations.delete(index);
+      this.#filled = undefined;
+      await replacer.discard(generation);
+      throw error;
+    }
   }
 
   async #importStream(

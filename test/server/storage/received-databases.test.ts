@@ -3,7 +3,7 @@
 // stream cut into odd pieces, cut short and damaged. A failure means a member with wrong data.
 
 import { createHash } from 'node:crypto';
-import { readdirSync, statSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
@@ -100,6 +100,18 @@ it('leaves nothing of a snapshot whose sink refuses a record', async () => {
   const add = ({ main }) => expect(main).not.toBe(345);
   await expect(receive((await streamed(700)).bytes, { add })).rejects.toThrow('345');
   expect(files()).toEqual(before);
+});
+
+it('leaves nothing of a snapshot whose pointer cannot be written, and takes the next', async () => {
+  const { receive, files, pathOf, databases, store } = await receiver();
+  mkdirSync(`${pathOf(7)}.tmp`);
+  const before = files();
+  await expect(receive((await streamed(10)).bytes)).rejects.toThrow('EISDIR');
+  expect(files()).toEqual(before);
+  rmdirSync(`${pathOf(7)}.tmp`);
+  await receive((await streamed(20)).bytes);
+  await databases.install(7);
+  expect(allRevisions(store)).toHaveLength(20);
 });
 
 it('installs after a restart and a defragmentation', async () => {
