@@ -213,7 +213,9 @@ function alarmStep(
   const level = levelOf(facts.disks);
   const isFull =
     level < raiseLevel && !(raiseLevel === DISK_OUT_LEVEL && isDip(facts, comingBytes));
-  if (isFull && !isAlarmed(facts)) return { kind: 'raise', memberId: facts.localId };
+  // Without the snapshot, only a peer's return would commit the alarm, and then it is needless.
+  const mayStayBehind = facts.source?.isSnapshot === true && caughtUpLevel(facts) < 0;
+  if (isFull && !isAlarmed(facts) && !mayStayBehind) return { kind: 'raise', memberId: facts.localId };
   return clearStep(facts, level >= raiseLevel + DISK_CLEARED_LEVEL - 1);
 }
 
