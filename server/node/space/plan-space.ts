@@ -275,8 +275,10 @@ function isWorthReclaiming(facts: SpaceFacts, droppedBytes: number): boolean {
   if (facts.isSending || spareRoomBytes(store) >= 0) return false;
   if (garbageBytes < SHORT_GARBAGE_FRACTION * reserveBytes) return false;
   const costBytes = Math.max(inUseBytes, WORTHWHILE_RESERVE_FRACTION * reserveBytes);
-  // A short member may never regain its reserve, so it must begin while the removal still fits.
-  const usableBytes = freeBytes - (state === 'short' ? facts.reclaimNeedsBytes() : 0);
+  // A short member must begin early with a removal that would hardly fit into half a reserve.
+  const neededBytes = state === 'short' ? facts.reclaimNeedsBytes() : 0;
+  const canWait = neededBytes <= (DISK_OUT_LEVEL - DISK_LAST_LEVEL) * reserveBytes;
+  const usableBytes = freeBytes - (canWait ? 0 : neededBytes);
   const isInProportion = garbageBytes >= Math.min(costBytes, GAINED_FREE_FRACTION * usableBytes);
   const restores = (level: number): boolean => {
     const missingBytes = level * reserveBytes - freeBytes - droppedBytes;
