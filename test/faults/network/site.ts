@@ -117,8 +117,23 @@ export class Site {
     sh(`iptables -A FORWARD ${ends} -j DROP`);
   }
 
+  /**
+   * Kills a member, and resolves when it runs again. Peers and clients find its ports closed until
+   * `heal`, so the time of its return does not depend on how fast a process starts.
+   */
+  async killAndHide(host: Host): Promise<void> {
+    const reject = '-p tcp --syn -j REJECT --reject-with tcp-reset';
+    sh(`iptables -A FORWARD -s ${host.address} ${reject}; iptables -A FORWARD -d ${host.address} ${reject}
+      iptables -A OUTPUT -d ${host.address} ${reject} --dport 2379`);
+    const { pid, exited } = this.#processes.get(host);
+    process.kill(pid, 'SIGKILL');
+    await exited;
+    const ask = async () => (await fetch(`http://${host.address}:2380/version`)).json();
+    await retried(`the restart of ${host.name}`, ask, RECOVERY_MS);
+  }
+
   heal(): void {
-    sh('iptables -F FORWARD');
+    sh('iptables -F');
     this.#stopped.clear();
     this.dns.isSilent = () => false;
     for (const { sidecar } of this.hosts) sidecar?.heal();

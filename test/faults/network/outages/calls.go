@@ -132,6 +132,8 @@ func checkOpen(ended <-chan struct{}) error {
 // Starts a client on the affected member. `prepare` runs before it learns of the other endpoints.
 func start(row result, prepare func(caller) func(*result) error) {
 	config := clientv3.Config{Endpoints: endpoints[:1], Username: "root", Password: password, Logger: zap.NewNop()}
+	// This is also how long KeepAlive waits for its first response.
+	config.DialTimeout = timeout
 	// Otherwise the backoff, not the server, decides whether a call outlasts a restart.
 	config.DialOptions = []grpc.DialOption{grpc.WithBackoffMaxDelay(2 * time.Second)}
 	c := caller{Client: must(clientv3.New(config)), ctx: context.Background()}

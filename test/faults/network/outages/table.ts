@@ -3,14 +3,13 @@
 import type { Host, Site } from '../site.ts';
 
 /** `target` is a follower. It has all streams, and is the endpoint of clients with only one. */
-export const OUTAGES: Record<string, (site: Site, target: Host) => void> = {
+export const OUTAGES: Record<string, (site: Site, target: Host) => unknown> = {
   cut(site, target) {
     site.drop(target, undefined);
     site.drop(undefined, target);
   },
-  'lost-quorum'(site, target) {
-    for (const host of site.hosts) if (host !== target) site.stop(host, 'SIGKILL');
-  },
+  'lost-quorum': (site, target) =>
+    Promise.all(site.hosts.filter((host) => host !== target).map((host) => site.killAndHide(host))),
   restart: (site, target) => site.stop(target, 'SIGTERM'),
 };
 

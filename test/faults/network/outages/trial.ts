@@ -11,9 +11,13 @@ import { delay, until } from '../../../support/until.ts';
 import { enableAuth, RECOVERY_MS, ROOT, Site } from '../site.ts';
 import { OUTAGES, type Result } from './table.ts';
 
-const OUTAGE_MS = 15_000;
 /** By then every member knows whether it has a leader. */
-const SETTLED_MS = 5000;
+const SETTLED_MS = 7000;
+/**
+ * A waiting write times out every 7 s, and fails on either server if it has just reached a new
+ * leader. The outage therefore ends soon after the first timeout, and long before the second.
+ */
+const CALLING_MS = 8000;
 
 const [folder, row, bin, loadBin] = process.argv.slice(2);
 const [outage, hasPassword] = row.split('/');
@@ -38,10 +42,9 @@ async function trial(): Promise<Result[]> {
   createInterface(go.stdout).on('line', (line) => lines.push(JSON.parse(line)));
   await until('the clients', () => lines.length > 0, RECOVERY_MS);
 
-  OUTAGES[outage](site, target);
-  await delay(SETTLED_MS);
+  await Promise.all([OUTAGES[outage](site, target), delay(SETTLED_MS)]);
   go.stdin.write('settled\n');
-  await delay(OUTAGE_MS - SETTLED_MS);
+  await delay(CALLING_MS);
   site.heal();
   await (await site.leaderOf(hosts)).client.kv.put('last', '');
   go.stdin.end('over\n');
