@@ -23,6 +23,6 @@ if [ ! -f "$work/load" ]; then
   export GOROOT="$cache/root/usr/lib/go-1.24" GO111MODULE=off GOFLAGS=-buildvcs=false CGO_ENABLED=0
   export GOPATH="$work:$cache/root/usr/share/gocode" GOCACHE="$cache/gocache"
   cd "$work"
-  "$GOROOT/bin/go" build -o load "$source" >&2
+  "$GOROOT/bin/go" build -trimpath -o load "$source" >&2
 fi
 echo "$work/load"
