@@ -215,7 +215,8 @@ function alarmStep(
     level < raiseLevel && !(raiseLevel === DISK_OUT_LEVEL && isDip(facts, comingBytes));
   // Without the snapshot, only a peer's return would commit the alarm, and then it is needless.
   const mayStayBehind = facts.source?.isSnapshot === true && caughtUpLevel(facts) < 0;
-  if (isFull && !isAlarmed(facts) && !mayStayBehind) return { kind: 'raise', memberId: facts.localId };
+  if (isFull && !isAlarmed(facts) && !mayStayBehind)
+    return { kind: 'raise', memberId: facts.localId };
   return clearStep(facts, level >= raiseLevel + DISK_CLEARED_LEVEL - 1);
 }
 
