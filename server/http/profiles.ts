@@ -1,6 +1,5 @@
 // Serves V8 profiles under Go's /debug/pprof paths. They are in V8's formats, for browser developer
-// tools or "node --prof" viewers, not for go tool pprof. Profiles that V8 lacks return 501 with a
-// reason.
+// tools, unless the query has format=pprof. Profiles that V8 lacks return 501 with a reason.
 import { Session } from 'node:inspector/promises';
 import { sleep } from '../../lib/process/real-timers.ts';
 import { HEAP_SAMPLE_BYTES, PROFILE_SECONDS_DEFAULT, PROFILE_SECONDS_MAX } from './limits.ts';
@@ -17,6 +16,8 @@ const INDEX = `/debug/pprof/
 
 profile?seconds=30   CPU profile (V8 .cpuprofile)
 heap?seconds=30      allocations over that time (V8 .heapprofile)
+
+Add format=pprof to the query for go tool pprof.
 
 goroutine, threadcreate, block, mutex, allocs, symbol, cmdline and trace are Go's and not served.
 `;
@@ -49,7 +50,7 @@ export class Profiles {
   #take(
     request: HttpRequest,
     respond: Respond,
-    take: (durationMs: number) => Promise<string>,
+    take: (durationMs: number, isPprof: boolean) => Promise<string | Uint8Array>,
   ): void {
     const seconds = Number(request.query.get('seconds') ?? PROFILE_SECONDS_DEFAULT);
     if (!(seconds > 0 && seconds <= PROFILE_SECONDS_MAX)) {
@@ -61,7 +62,7 @@ export class Profiles {
       return;
     }
     this.#busy = true;
-    take(seconds * 1000).then(
+    take(seconds * 1000, request.query.get('format') === 'pprof').then(
       (body) => this.#finish(respond, profileResponse(body)),
       (error: unknown) => this.#finish(respond, errorResponse(500, String(error))),
     );
@@ -73,11 +74,12 @@ export class Profiles {
   }
 }
 
-function profileResponse(body: string): HttpResponse {
-  return { status: 200, headers: { 'content-type': 'application/json' }, body };
+function profileResponse(body: string | Uint8Array): HttpResponse {
+  const type = typeof body === 'string' ? 'application/json' : 'application/octet-stream';
+  return { status: 200, headers: { 'content-type': type }, body };
 }
 
-async function takeCpuProfile(durationMs: number): Promise<string> {
+async function takeCpuProfile(durationMs: number, isPprof: boolean): Promise<string | Uint8Array> {
   const session = new Session();
   session.connect();
   try {
@@ -85,19 +87,21 @@ async function takeCpuProfile(durationMs: number): Promise<string> {
     await session.post('Profiler.start');
     await sleep(durationMs);
     const { profile } = await session.post('Profiler.stop');
+    if (isPprof) return await (await import('./pprof.ts')).cpuPprof(profile, durationMs);
     return JSON.stringify(profile);
   } finally {
     session.disconnect();
   }
 }
 
-async function takeHeapProfile(durationMs: number): Promise<string> {
+async function takeHeapProfile(durationMs: number, isPprof: boolean): Promise<string | Uint8Array> {
   const session = new Session();
   session.connect();
   try {
     await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_SAMPLE_BYTES });
     await sleep(durationMs);
     const { profile } = await session.post('HeapProfiler.stopSampling');
+    if (isPprof) return await (await import('./pprof.ts')).heapPprof(profile, durationMs);
     return JSON.stringify(profile);
   } finally {
     session.disconnect();
