@@ -4,6 +4,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../../lib/base/logger.ts';
 import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
+import { PoolTimer } from '../../lib/process/pool-timer.ts';
 import { AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import { AuthStore } from '../auth/auth-store.ts';
@@ -250,9 +251,14 @@ export function openMemberStorage(
     wal: {
       onFatal: hooks.onFatal,
       logger: logging.logger('storage/wal/wal.ts'),
+      syncTimer: new PoolTimer(),
       unsafeNoFsync: config.unsafeNoFsync,
       metrics: {
-        fsyncSeconds: (seconds) => metrics.walFsyncSeconds.observe(seconds),
+        fsyncSeconds: (seconds, waitSeconds) => {
+          metrics.walFsyncSeconds.observe(seconds);
+          metrics.walFsyncWaitSeconds.observe(waitSeconds);
+          metrics.lastSyncSeconds = seconds;
+        },
         writeSeconds: (seconds) => metrics.walWriteSeconds.observe(seconds),
         writtenBytes: (count) => {
           written.value += count;

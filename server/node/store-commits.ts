@@ -77,7 +77,9 @@ export class StoreCommits {
     const { stagedBytes } = this.#entries;
     if (!this.#entries.commit()) return;
     assert(!this.#entries.isBusy, 'a batch of the store holds half an entry');
-    this.#metrics.backendCommitSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
+    // etcd: a commit includes the sync that makes it durable. Here that is the log's sync.
+    const writeSeconds = (this.#clock.monotonicMs() - startMs) / 1000;
+    this.#metrics.backendCommitSeconds.observe(writeSeconds + this.#metrics.lastSyncSeconds);
     this.#snapshots.afterCommit(this.#entries.appliedIndex, this.#entries.appliedTerm, stagedBytes);
   }
 

@@ -8,6 +8,7 @@
 import { assert, broken, must } from '../../../lib/base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { asError } from '../../../lib/base/message-of.ts';
+import type { PoolTimer } from '../../../lib/process/pool-timer.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { encodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
@@ -35,8 +36,8 @@ import { encodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-mes
 import { type FillTarget, ZeroFiller } from './zero-filler.ts';
 
 export interface WalMetrics {
-  /** One sync, cuts included. */
-  fsyncSeconds(seconds: number): void;
+  /** One sync, cuts included. `waitSeconds` lasts until the event loop has noticed its end. */
+  fsyncSeconds(seconds: number, waitSeconds: number): void;
   /** One write into the page cache. */
   writeSeconds(seconds: number): void;
   writtenBytes(count: number): void;
@@ -56,6 +57,8 @@ export interface WalOptions {
   /** Runs a task in a later turn of the event loop. */
   readonly defer?: (task: () => void) => void;
   readonly monotonicMs?: () => number;
+  /** Without it, the time of a sync includes the delay of the event loop. */
+  readonly syncTimer?: PoolTimer | undefined;
 }
 
 /** A log read from disk and ready to be appended to. */
@@ -114,6 +117,8 @@ export class Wal {
   /** Moving average of the write size. Zero filling pays off only for small writes. */
   #typicalWriteBytes = 0;
   #syncStartMs = 0;
+  /** The time of the current sync's system calls. */
+  #syncCallsMs = 0;
   #isCutWanted = false;
   #isClosed = false;
   #failure: Error | undefined = undefined;
@@ -441,6 +446,7 @@ export class Wal {
   #startSync(): void {
     this.#assertSyncable();
     this.#syncStartMs = this.#monotonicMs();
+    this.#syncCallsMs = 0;
     const cut = this.#cut;
     if (cut === undefined) this.#sync(this.#current.file, this.#finishSync);
     else this.#sync(cut.full.file, () => this.#syncCut(cut));
@@ -459,7 +465,7 @@ export class Wal {
     }
     const tookMs = this.#monotonicMs() - startMs;
     this.#pace.record(tookMs);
-    this.#reportSync(tookMs);
+    this.#reportSync(tookMs, tookMs);
     done?.();
   }
 
@@ -490,7 +496,9 @@ export class Wal {
       next();
       return;
     }
+    this.#options.syncTimer?.start();
     file.sync((error) => {
+      this.#syncCallsMs += this.#options.syncTimer?.stop() ?? 0;
       if (this.#failure !== undefined) return;
       if (error === undefined) next();
       else this.#fail(error);
@@ -498,12 +506,13 @@ export class Wal {
   }
 
   readonly #finishSync = (): void => {
-    this.#reportSync(this.#monotonicMs() - this.#syncStartMs);
+    const waitMs = this.#monotonicMs() - this.#syncStartMs;
+    this.#reportSync(this.#options.syncTimer === undefined ? waitMs : this.#syncCallsMs, waitMs);
     this.#queue.finishSync();
   };
 
-  #reportSync(tookMs: number): void {
-    this.#options.metrics?.fsyncSeconds(tookMs / 1000);
+  #reportSync(tookMs: number, waitMs: number): void {
+    this.#options.metrics?.fsyncSeconds(tookMs / 1000, waitMs / 1000);
     if (tookMs > SLOW_SYNC_MS) {
       this.#logger.warn('slow fdatasync', {
         took: `${tookMs.toFixed(3)}ms`,
