@@ -55,11 +55,12 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
     openEdges: openSocketEdges,
     scheduler: ALIGNED_SCHEDULER,
     expiryClock: SYSTEM_CLOCK,
-    onBuilt: ({ membership }) => {
+    onBuilt: ({ membership, disk }) => {
       stopOnSignal(logger, () => running.stop());
       lowerHelperThreads();
       // etcd's tests block the event loop with failpoints, and expect clients to stay.
-      startWatchdog(config, () => failpoints === '' && membership.members().length > 1, logger);
+      const mayDisconnect = (): boolean => failpoints === '' && membership.members().length > 1;
+      startWatchdog(config, mayDisconnect, (blockedMs) => disk.countBlocked(blockedMs), logger);
     },
     onStopping: () => manager.stopping(),
     onRemoved: () => process.exit(0),

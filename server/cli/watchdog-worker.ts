@@ -36,6 +36,7 @@ function onStarved(): void {
 
 function onSilent(): void {
   silentMs += WATCHDOG_BEAT_MS;
+  Atomics.add(order.silentMs, 0, WATCHDOG_BEAT_MS);
   if (hasJustPassed(silentMs, order.blockedMs)) onBlocked();
   if (order.exitMs > 0 && hasJustPassed(silentMs, order.exitMs)) {
     log('fatal', 'the disk is stalled for longer than --disk-stall-timeout; exiting');

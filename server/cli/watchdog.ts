@@ -11,6 +11,8 @@ import { BLOCKED_MS_MIN, WATCHDOG_BEAT_MS } from './limits.ts';
 export interface WatchdogOrder {
   /** Incremented by the event loop. */
   readonly beats: Int32Array;
+  /** For how long the loop has been blocked since its last beat. */
+  readonly silentMs: Int32Array;
   /** 1 while clients have other members to go to. */
   readonly mayDisconnect: Int32Array;
   readonly clientPorts: readonly number[];
@@ -22,12 +24,14 @@ export interface WatchdogOrder {
 export function startWatchdog(
   config: ServerConfig,
   mayDisconnect: () => boolean,
+  onUnblocked: (blockedMs: number) => void,
   logger: Logger,
 ): void {
   const shared = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
   const urls = [...config.listenClientUrls, ...config.listenClientHttpUrls];
   const order: WatchdogOrder = {
     beats: shared(),
+    silentMs: shared(),
     mayDisconnect: shared(),
     clientPorts: urls.map(({ text }) => Number(text.split(':').at(-1))),
     // By then the others have elected a leader.
@@ -39,6 +43,8 @@ export function startWatchdog(
   worker.on('error', (error) => logger.warn('the watchdog thread has failed', { error })).unref();
   PROCESS_SCHEDULER.every(WATCHDOG_BEAT_MS, () => {
     Atomics.add(order.beats, 0, 1);
+    const blockedMs = Atomics.exchange(order.silentMs, 0, 0);
+    if (blockedMs > 0) onUnblocked(blockedMs);
     Atomics.store(order.mayDisconnect, 0, Number(mayDisconnect()));
   });
 }

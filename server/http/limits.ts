@@ -21,3 +21,6 @@ export const PAUSES_MAX = 256;
  * A hung disk can occupy the whole thread pool. The metrics that report it then go uncompressed.
  */
 export const GZIP_WAIT_MS_MAX = 500;
+
+/** The mean time between samples of the event loop's delay: a hundred per scrape, at no cost. */
+export const LOOP_SAMPLE_MS = 250;

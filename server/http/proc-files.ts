@@ -54,3 +54,9 @@ function read(path: string): string | undefined {
     return undefined;
   }
 }
+
+/** How long this thread has run or waited for a processor. */
+export function runnableSeconds(): number | undefined {
+  const [runNs, waitNs = 0] = (read('/proc/thread-self/schedstat') ?? '').split(' ').map(Number);
+  return runNs ? (runNs + waitNs) / 1e9 : undefined;
+}

@@ -15,6 +15,7 @@ import type { MetricRegistry } from '../../lib/base/metrics.ts';
 import { RELEASE } from '../../lib/base/release.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { GcSummary } from './gc-summary.ts';
+import { startLoopMetrics } from './loop-metrics.ts';
 import {
   fileDescriptorLimit,
   networkBytes,
@@ -47,11 +48,13 @@ const GO_ZEROS: readonly string[] = [
 export class ProcessMetrics {
   readonly #metrics: MetricRegistry;
   readonly #gc: GcSummary;
+  readonly #stopLoopMetrics: () => void;
   #heapUsedBytes = 0;
 
   constructor(metrics: MetricRegistry, features: readonly FeatureState[]) {
     this.#metrics = metrics;
     this.#gc = new GcSummary();
+    this.#stopLoopMetrics = startLoopMetrics(metrics);
     const version = { server_version: SERVER_VERSION };
     metrics.gauge('etcd_server_version', 'Running version: 1 for the label.', version).set(1);
     metrics
@@ -85,9 +88,10 @@ export class ProcessMetrics {
     return this.#gc.print('go_gc_duration_seconds');
   }
 
-  /** Stops watching garbage collections. */
+  /** Stops watching garbage collections and the event loop. */
   close(): void {
     this.#gc.close();
+    this.#stopLoopMetrics();
   }
 
   #collectProcess(): void {

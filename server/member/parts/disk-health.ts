@@ -2,7 +2,7 @@
 // node's stalls, the state of the repair machine and the scrubber's findings.
 
 import { DISK_NEARLY_FULL, type Fitness } from '../../../lib/base/member-report.ts';
-import type { MetricRegistry } from '../../../lib/base/metrics.ts';
+import type { Counter, MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { DiskStatusResponse, ScrubFinding } from '../../../lib/proto/gen/disk.ts';
 import type { DiskConfig } from '../../config/config-disk.ts';
 import type { SpaceState } from '../../node/space/plan-space.ts';
@@ -10,6 +10,7 @@ import type { StallGuard } from '../../node/stall-guard.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { DiskPort } from '../../rpc/disk-service.ts';
 import type { Scrubber } from '../../storage/scrub/scrubber.ts';
+import { COUNTED_STALL_MS_MIN } from './limits.ts';
 
 export const DAMAGED = 'etcdserver: the store is damaged';
 
@@ -54,6 +55,9 @@ export class DiskHealth implements DiskPort {
   readonly #config: DiskConfig;
   readonly #hasCorruptAlarm: () => boolean;
   readonly #listeners: ((problem: string | undefined) => void)[] = [];
+  readonly #stallSeconds: Counter;
+  /** The part of the current stall that is counted. */
+  #countedMs = 0;
   #wasOut = false;
 
   constructor(
@@ -67,6 +71,10 @@ export class DiskHealth implements DiskPort {
     this.#stalls = stalls;
     this.#repair = repair;
     this.#config = config;
+    this.#stallSeconds = registry.counter(
+      'etcd_disk_stall_seconds_total',
+      'Total duration of the stalls of the disk that lasted over 5 seconds.',
+    );
     registerRepairMetrics(registry, repair, () => this.status().damage !== '');
     gauge(
       registry,
@@ -77,7 +85,7 @@ export class DiskHealth implements DiskPort {
     gauge(
       registry,
       'etcd_disk_nearly_full',
-      '1 while the disk is below its reserve, and 2 while the member has stepped back for it.',
+      '1 while the disk is below its reserve, and 2 while the member has stepped back for it. Always 0 without --quota-mode=in-use.',
       () => ['room', 'short', 'out'].indexOf(this.space),
     );
     gauge(
@@ -143,8 +151,16 @@ export class DiskHealth implements DiskPort {
     this.#listeners.push(listener);
   }
 
+  /** Counts a stall that blocked the event loop, so that no tick and no scrape saw it. */
+  countBlocked(blockedMs: number): void {
+    if (blockedMs > COUNTED_STALL_MS_MIN) this.#stallSeconds.add(blockedMs / 1000);
+  }
+
   /** To be called at every heartbeat. Returns an error when the member has to exit. */
   tick(): DiskStallError | undefined {
+    const countedMs = this.#stalls.stalledMs > COUNTED_STALL_MS_MIN ? this.#stalls.stalledMs : 0;
+    this.#stallSeconds.add(Math.max(0, countedMs - this.#countedMs) / 1000);
+    this.#countedMs = countedMs;
     const isOut = this.outage !== undefined;
     this.#stalls.isSuspended = isOut;
     if (isOut !== this.#wasOut) {

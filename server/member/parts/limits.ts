@@ -176,3 +176,9 @@ export const HAND_OVER_SURVEY_MS = 300;
 
 /** Interval between memory checks. Writes grow the indexes by a few megabytes at most meanwhile. */
 export const MEMORY_POLL_MS = 2000;
+
+/** Shorter stalls are slow syncs, which their histogram shows. They must not add up to an alert. */
+export const COUNTED_STALL_MS_MIN = 5000;
+
+/** More often than Prometheus usually scrapes. */
+export const FREE_SPACE_POLL_MS = 5000;

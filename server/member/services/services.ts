@@ -48,6 +48,7 @@ import type { DiskHealth } from '../parts/disk-health.ts';
 import { GRPC_OVERHEAD_BYTES } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
+import { registerHealthMetrics } from './health-metrics.ts';
 import { createLazyTop, type LazyTop } from './lazy-top.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
 import { auditV2, createAuditor, type OpenAudit } from './open-audit.ts';
@@ -147,6 +148,7 @@ export function createServices(
   grpc.register(createHealthService(health));
   reportOutages(member.disk, health, grpc);
   registerMemberMetrics(member);
+  registerHealthMetrics(member, grpc.memory);
   const http = createHttp(member, logging, { grpc, reader, passwords, recent, tenancy, auditor });
   return { grpc, top, health, tenancy, auditor, ...http };
 }
