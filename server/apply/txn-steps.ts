@@ -157,6 +157,7 @@ class TxnRun {
         result.prevKvs = kvs;
       });
     }
+    this.#store.stats.deletes++;
     let rest: Uint8Array | undefined = key;
     while (rest !== undefined) {
       rest = this.#writer.deleteSome(txn, rest, rangeEnd, DELETE_SLICE_KEYS);

@@ -2,11 +2,11 @@
 // exports them under etcd's names.
 
 export class MvccStats {
-  /** Keys put, deleted, and reads done, the ones inside transactions included. */
+  /** Operations, those inside transactions included. A range of keys counts once. */
   puts = 0;
   deletes = 0;
   ranges = 0;
-  /** Write transactions with more than one change. etcd: metrics_txn.go txnCounter. */
+  /** Write transactions with more than one operation. etcd: metrics_txn.go txnCounter. */
   txns = 0;
   /** Bytes of keys and values put. */
   putBytes = 0;
@@ -23,4 +23,8 @@ export class MvccStats {
    * Events handed to sinks and not yet taken from them by the rpc layer, which counts them down.
    */
   pendingEvents = 0;
+
+  get operations(): number {
+    return this.puts + this.deletes + this.ranges;
+  }
 }

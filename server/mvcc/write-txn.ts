@@ -67,6 +67,7 @@ export class WriteTxn implements TxnChanges {
   /** Changes that were passed on. */
   #first = 0;
   #open = false;
+  #operationsBefore = 0;
 
   constructor(target: WriteTarget) {
     this.#target = target;
@@ -94,6 +95,7 @@ export class WriteTxn implements TxnChanges {
     assert(!this.#open, 'write transactions do not nest');
     this.#open = true;
     this.#main = main;
+    this.#operationsBefore = this.#target.stats.operations;
   }
 
   rowOf(i: number): number {
@@ -139,6 +141,7 @@ export class WriteTxn implements TxnChanges {
    */
   deleteRange(key: Uint8Array, rangeEnd: Uint8Array, prevKvs?: Uint8Array[]): number {
     if (prevKvs !== undefined) this.#target.loadCurrent(key, rangeEnd, prevKvs);
+    this.#target.stats.deletes++;
     const before = this.#keptCount;
     const index = this.#target.index;
     if (rangeEnd.length === 0) {
@@ -189,7 +192,8 @@ export class WriteTxn implements TxnChanges {
     if (this.#first > 0) this.passOn();
     this.#open = false;
     const { count } = this;
-    if (count > 1) this.#target.stats.txns++;
+    const { stats } = this.#target;
+    if (stats.operations - this.#operationsBefore > 1) stats.txns++;
     if (count === 0) return this.#main - 1;
     if (this.#first > 0) {
       this.#first = 0;
@@ -210,7 +214,6 @@ export class WriteTxn implements TxnChanges {
     const bytes = this.#writer.encodeTombstone(key);
     const row = target.index.tombstone(key, main, sub);
     target.backend.putRevision(main, sub, true, bytes);
-    target.stats.deletes++;
     this.#keep(row, TOMBSTONE, bytes);
   }
 

@@ -247,7 +247,7 @@ const GAUGE_HELP: Readonly<Record<string, string>> = {
   etcd_debugging_mvcc_watch_stream_total: 'Open watch streams.',
   etcd_debugging_mvcc_watcher_total: 'Open watchers.',
   etcd_mvcc_db_open_read_transactions: 'Reads of the store that are in progress.',
-  etcd_mvcc_delete_total: 'Deletions applied.',
+  etcd_mvcc_delete_total: 'Delete operations applied; a range of keys counts once.',
   etcd_mvcc_put_total: 'Puts applied.',
   etcd_mvcc_range_total: 'Ranges read.',
   etcd_mvcc_txn_total: 'Transactions on the store.',

@@ -401,10 +401,8 @@ export class Node implements Proposer {
    * died with it. clientv3 repeats even a write after DeadlineExceeded, so no sent one may get it.
    */
   #timeoutOf(proposal: Proposal): EtcdError {
-    const { metrics } = this.#deps;
-    metrics.proposalsFailed.inc();
     const startMs = proposal.deadlineMs - this.#requestTimeoutMs;
-    metrics.requests.answered(proposal.command.kind, false, startMs);
+    this.#deps.metrics.requests.answered(proposal.command.kind, false, startMs);
     if (proposal.isUnsent && this.contact.absence() !== undefined) {
       return new EtcdError('deadlineExceeded');
     }

@@ -16,6 +16,8 @@ import type { ReadCaller } from './sliced-reads.ts';
 export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows'> {
   /** It was canceled, has timed out, or has lost its connection. */
   readonly finished: boolean;
+  /** It was ended so that its client repeats it, which is not a failure yet. */
+  readonly isRedirected?: boolean;
 }
 
 /** Receives a proposal's outcome exactly once; must not throw. */
@@ -80,11 +82,11 @@ export class Proposals {
   /** Ids ascend in the order proposed, which is the order of the deadlines. */
   readonly #byId: NumberMap<Proposal> = new NumberMap();
   readonly #byIndex: NumberMap<Proposal> = new NumberMap();
-  readonly #onDropped: (() => void) | undefined;
+  readonly #onFailed: (() => void) | undefined;
 
-  /** `onDropped` is called for each proposal whose call ended before Raft accepted it. */
-  constructor(onDropped?: () => void) {
-    this.#onDropped = onDropped;
+  /** `onFailed` is called once for each proposal that times out, or whose call ends before it. */
+  constructor(onFailed?: () => void) {
+    this.#onFailed = onFailed;
   }
 
   /** Pending requests in either stage. */
@@ -116,10 +118,7 @@ export class Proposals {
     let kept = 0;
     for (const proposal of queue) {
       if (proposal.listener?.caller?.finished !== true) queue[kept++] = proposal;
-      else {
-        this.#onDropped?.();
-        this.settle(proposal, new EtcdError('canceled'));
-      }
+      else this.settle(proposal, new EtcdError('canceled'));
     }
     if (kept < queue.length) queue.length = kept;
     return queue;
@@ -153,11 +152,14 @@ export class Proposals {
     return this.#byId.get(idSuffix);
   }
 
-  settle(proposal: Proposal, outcome: ApplyOutcome): void {
+  /** `isLost`: the outcome is not that of applying the entry. */
+  settle(proposal: Proposal, outcome: ApplyOutcome, isLost = false): void {
     if (proposal.settled) return;
     proposal.settled = true;
     if (this.#byId.get(proposal.idSuffix) === proposal) this.#pendingBytes -= proposal.data.length;
     this.#byId.delete(proposal.idSuffix);
+    const caller = proposal.listener?.caller;
+    if (caller?.finished === true ? caller.isRedirected !== true : isLost) this.#onFailed?.();
     proposal.listener?.onOutcome(outcome);
   }
 
@@ -172,7 +174,7 @@ export class Proposals {
       hasExpired = true;
       // Another proposal may have this index if the log was overwritten.
       if (this.#byIndex.get(proposal.index) === proposal) this.#byIndex.delete(proposal.index);
-      this.settle(proposal, error(proposal));
+      this.settle(proposal, error(proposal), true);
     }
     // A queued proposal must not enter the log after its client received an error.
     if (hasExpired) this.#queue = this.#queue.filter((proposal) => !proposal.settled);
@@ -181,12 +183,12 @@ export class Proposals {
   /** Fails the proposals forwarded to the leader of `term`. */
   failForwarded(term: number, error: EtcdError): void {
     for (const proposal of this.#byId.values()) {
-      if (proposal.forwardedTerm === term) this.settle(proposal, error);
+      if (proposal.forwardedTerm === term) this.settle(proposal, error, true);
     }
   }
 
   failAll(error: EtcdError): void {
-    for (const proposal of this.#byId.values()) this.settle(proposal, error);
+    for (const proposal of this.#byId.values()) this.settle(proposal, error, true);
     this.#queue = [];
     this.#byIndex.clear();
   }

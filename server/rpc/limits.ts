@@ -108,6 +108,9 @@ export const VERSION_LENGTH_MAX = 64;
  */
 export const REDIRECT_DEADLINE_FRACTION = 0.05;
 
+/** clientv3 waits this long before it repeats a call. With less time left, the call has failed. */
+export const REDIRECT_BACKOFF_MS = 25;
+
 /** The wait before a login without a deadline is redirected. A longer one delays a new watch. */
 export const REDIRECT_LOGIN_MS = 1000;
 

@@ -11,6 +11,7 @@ import type { LeaderAbsence } from '../node/leader-contact.ts';
 import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';
 import {
+  REDIRECT_BACKOFF_MS,
   REDIRECT_DEADLINE_FRACTION,
   REDIRECT_LOGIN_MS,
   REDIRECT_STREAM_MS,
@@ -119,6 +120,7 @@ export class Redirects {
     const due = [...this.#waiting].filter(([, { dueMs }]) => dueMs <= nowMs);
     for (const [call, { ending }] of due.slice(0, REDIRECTS_PER_TICK)) {
       if (call.path === KEEP_ALIVE) this.#redirectedPeers.set(call.peer, absence);
+      call.isRedirected = call.deadlineMs - nowMs > REDIRECT_BACKOFF_MS;
       call.stop(ending.status, ending.message);
     }
     this.#redirectWatches(nowMs);

@@ -72,6 +72,8 @@ class WatchCall implements BidiListener, WatchSink {
   #awaitsRoom = false;
   /** Control responses sent since the call became full. */
   #unreadCount = 0;
+  /** The events that filled the call. They count as pending until it drains. */
+  #pendingCount = 0;
   /** Keeps the events of a streamed response. The call is full until they are all sent. */
   #pin: RevisionPin | undefined = undefined;
   /** Responses delayed by a failpoint. */
@@ -110,6 +112,7 @@ class WatchCall implements BidiListener, WatchSink {
     const isPaused = this.#unreadCount >= WATCH_RESPONSES_UNREAD_MAX;
     if (this.#held === undefined) this.#unpin();
     this.#isFull = false;
+    this.#releasePending();
     this.#unreadCount = 0;
     if (isPaused) call.resume();
     this.#stream.drained();
@@ -169,9 +172,22 @@ class WatchCall implements BidiListener, WatchSink {
     if (streamed !== undefined) {
       const pin = must(this.#pin, 'streamed events are pinned');
       if (this.#sender.sendStreamed(this.#call, response, streamed, pin)) this.#unpin();
-      else this.#isFull = true;
+      else this.#fill(1);
     } else if (events.length === 0) this.#sendControl(response);
-    else if (!this.#sender.send(this.#call, response)) this.#isFull = true;
+    else if (!this.#sender.send(this.#call, response)) this.#fill(events.length);
+  }
+
+  #fill(eventCount: number): void {
+    this.#isFull = true;
+    // Sending may have ended the call.
+    if (this.#call.finished) return;
+    this.#pendingCount += eventCount;
+    this.#deps.stats.pendingEvents += eventCount;
+  }
+
+  #releasePending(): void {
+    this.#deps.stats.pendingEvents -= this.#pendingCount;
+    this.#pendingCount = 0;
   }
 
   #unpin(): void {
@@ -241,6 +257,7 @@ class WatchCall implements BidiListener, WatchSink {
 
   #close(): void {
     this.#unpin();
+    this.#releasePending();
     this.#stopProgress();
     this.#deps.redirects?.removeWatch(this.#call);
     this.#stream.close();

@@ -87,6 +87,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   readonly deadlineMs: number;
   readonly startedMs: number;
   finished = false;
+  isRedirected = false;
   account: CallAccount | undefined = undefined;
   record: CallRecord | undefined = undefined;
   checkAccess: GrpcCall['checkAccess'] = undefined;

@@ -81,6 +81,8 @@ export interface GrpcCall {
   readonly startedMs: number;
   /** True once nothing more can be sent: answered, failed, cancelled or timed out. */
   readonly finished: boolean;
+  /** Set before it is ended for its client to repeat it. */
+  isRedirected?: boolean;
   /** The largest response that may be built in memory now. Infinity until the pool is half full. */
   readonly spareBytes: number;
   /**
