@@ -64,6 +64,7 @@ export async function openSimStorage(
 function walOptions({ machine, host, scheduler }: SimProcess, { wal }: StorageOptions) {
   return {
     ...wal,
+    syncTimer: undefined,
     fileSystem: machine.files,
     segmentSizeBytes: host.scenario.walSegmentBytes,
     fillAhead: false,
