@@ -258,8 +258,12 @@ export function openMemberStorage(
           metrics.walFsyncSeconds.observe(seconds);
           metrics.walFsyncWaitSeconds.observe(waitSeconds);
           metrics.lastSyncSeconds = seconds;
+          metrics.entryTimes.diskMs += 1000 * seconds;
         },
-        writeSeconds: (seconds) => metrics.walWriteSeconds.observe(seconds),
+        writeSeconds: (seconds) => {
+          metrics.walWriteSeconds.observe(seconds);
+          metrics.entryTimes.diskMs += 1000 * seconds;
+        },
         writtenBytes: (count) => {
           written.value += count;
         },

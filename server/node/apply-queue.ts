@@ -57,6 +57,7 @@ export class ApplyQueue {
     if (this.#isHeld || this.#isTurnPlanned) {
       for (const entry of entries) this.#waiting.push(entry);
       this.#waitingBytes += bytesOf(entries);
+      this.#deps.metrics.entryTimes.onQueued(entries, this.#deps.clock.monotonicMs());
     } else if (!this.#isHeldByTest(entries)) {
       this.#apply(entries);
     }
@@ -110,6 +111,7 @@ export class ApplyQueue {
     assert(!this.#entries.isBusy, 'entries are applied before the one in steps has ended');
     const { clock, metrics, slow } = this.#deps;
     const startMs = clock.monotonicMs();
+    this.#entries.batchMs = startMs;
     const next = this.#deps.watchHub.together(() => this.#applySlice(entries, startMs));
     this.#deps.onApplied(this.#entries.appliedIndex);
     const tookMs = clock.monotonicMs() - startMs;
@@ -136,6 +138,7 @@ export class ApplyQueue {
       this.#begunMs = startMs;
     }
     this.#setWaiting(entries.slice(this.#begun === undefined ? next : next + 1));
+    this.#deps.metrics.entryTimes.onQueued(this.#waiting, startMs);
     this.#planTurn();
   }
 

@@ -47,6 +47,8 @@ const CONSISTENT_INDEX_KEY = utf8Bytes('consistent_index');
 const TERM_KEY = utf8Bytes('term');
 
 export class EntryApplier {
+  /** When the current batch of entries began to be applied. */
+  batchMs = 0;
   readonly #applier: Applier;
   readonly #backend: Backend;
   readonly #proposals: Proposals;
@@ -223,6 +225,10 @@ export class EntryApplier {
     const proposal = this.#proposals.ofEntry(entry) ?? this.#forwardedProposal(entry);
     const command: Command = proposal?.command ?? this.#events.commandOf(entry.data);
     const needsResponse = proposal !== undefined && !proposal.settled;
+    if (needsResponse) {
+      proposal.entryIndex = entry.index;
+      proposal.applyMs = this.batchMs;
+    }
     const identity = this.#applier.access.isEnabled
       ? (proposal?.identity ?? readIdentity(entry.data))
       : undefined;

@@ -256,3 +256,9 @@ export const PASSWORD_REQUEST_MS_MAX = 3_600_000;
 
 /** While entries are spilled, the log is cut in steps of a few megabytes, or milliseconds. */
 export const SPILLED_LOG_KEPT_FRACTION: number = 15 / 16;
+
+/** The waits that are remembered for traces. A request is answered within a few of them. */
+export const TRACED_WAITS_MAX = 128;
+
+/** A shorter wait explains nothing about a request of 100 ms. */
+export const TRACED_WAIT_MS_MIN = 2;

@@ -9,6 +9,7 @@ import {
   type Histogram,
   type MetricRegistry,
 } from '../../lib/base/metrics.ts';
+import { EntryTimes } from './entry-times.ts';
 import { RequestDurations } from './request-durations.ts';
 
 /** Values read at scrape time. */
@@ -52,6 +53,7 @@ export interface NodeMetrics {
   readonly defragsInflight: Gauge;
   readonly snapshotsInApply: Gauge;
   readonly requests: RequestDurations;
+  readonly entryTimes: EntryTimes;
 }
 
 export function createNodeMetrics(registry: MetricRegistry): NodeMetrics {
@@ -106,6 +108,7 @@ export function createNodeMetrics(registry: MetricRegistry): NodeMetrics {
     leasesExpired: count('etcd_debugging_server_lease_expired_total', 'Leases that expired.'),
     ...createMaintenanceMetrics(registry),
     requests: new RequestDurations(registry),
+    entryTimes: new EntryTimes(),
   };
 }
 

@@ -257,7 +257,8 @@ export class Node implements Proposer {
 
   #propose(proposal: Proposal, listener: ProposalListener): void {
     proposal.listener = listener;
-    proposal.deadlineMs = this.#deps.clock.monotonicMs() + this.#requestTimeoutMs;
+    proposal.askedMs = this.#deps.clock.monotonicMs();
+    proposal.deadlineMs = proposal.askedMs + this.#requestTimeoutMs;
     if (this.#proposals.add(proposal, this.#options.proposalBytesMax)) this.#loop.wake();
     else listener.onOutcome(new EtcdError('tooManyRequests'));
   }
@@ -401,7 +402,7 @@ export class Node implements Proposer {
    * died with it. clientv3 repeats even a write after DeadlineExceeded, so no sent one may get it.
    */
   #timeoutOf(proposal: Proposal): EtcdError {
-    const startMs = proposal.deadlineMs - this.#requestTimeoutMs;
+    const startMs = proposal.askedMs;
     this.#deps.metrics.requests.answered(proposal.command.kind, false, startMs);
     if (proposal.isUnsent && this.contact.absence() !== undefined) {
       return new EtcdError('deadlineExceeded');
@@ -456,8 +457,7 @@ export class Node implements Proposer {
   }
 
   #onAnswered(proposal: Proposal): void {
-    const startMs = proposal.deadlineMs - this.#requestTimeoutMs;
-    this.#deps.metrics.requests.answered(proposal.command.kind, true, startMs);
+    this.#deps.metrics.requests.answered(proposal.command.kind, true, proposal.askedMs);
   }
 
   /** Sends responses before committing the store, since the log is already durable. */
@@ -515,7 +515,10 @@ export class Node implements Proposer {
           onTermStarted: (term) => this.#onTermStarted(term),
           onConfChange: (entry) => this.#onConfChange(entry),
           commandOf: (data) => this.#foreign.take(data),
-          onResponseDue: (answer, caller, done) => this.#answers.begin(answer, done, caller),
+          onResponseDue: (answer, caller, done) => {
+            caller.appliedMs = this.#deps.clock.monotonicMs();
+            this.#answers.begin(answer, done, caller);
+          },
           onAnswered: (proposal) => this.#onAnswered(proposal),
           requestIdPrefix: this.ids.prefix,
         },
@@ -577,6 +580,7 @@ export class Node implements Proposer {
     const brake = new AppendBrake(() => backlogBytes() > backlogBytesMax());
     return new ReadyLoop({
       ...this.#deps,
+      log: this.#deps.metrics.entryTimes.timed(this.#deps.log, this.#deps.clock),
       proposals: this.#proposals,
       reads: this.#reads,
       contact: this.contact,

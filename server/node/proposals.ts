@@ -48,6 +48,12 @@ export class Proposal {
   /** The term in which it was forwarded to the leader; 0 if it was not. */
   forwardedTerm = 0;
   settled = false;
+  /** When it was proposed, its apply began, and the reading of a large response began; else 0. */
+  askedMs = 0;
+  applyMs = 0;
+  appliedMs = 0;
+  /** The index at which it is applied. */
+  entryIndex = 0;
 
   constructor(data: Uint8Array, command: Command, idSuffix: number, identity?: Identity) {
     this.identity = identity;

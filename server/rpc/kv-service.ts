@@ -4,6 +4,7 @@
 import { broken } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { copyToSlab } from '../../lib/base/slab.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { decodeRangeRequest, type RangeRequest, type TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { Command } from '../apply/command.ts';
@@ -17,7 +18,7 @@ import type {
 } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
-import type { ProposalListener } from '../node/proposals.ts';
+import type { Proposal, ProposalListener } from '../node/proposals.ts';
 import type { ReadListener } from '../node/read-index.ts';
 import type { ReadCaller } from '../node/sliced-reads.ts';
 import {
@@ -31,6 +32,7 @@ import {
 import type {
   CallContent,
   CallStats,
+  CallSubject,
   MessageEncoder,
   ServiceTable,
   UnaryCall,
@@ -45,7 +47,7 @@ import {
   type Refusal,
 } from './kv-checks.ts';
 import type { KvEncoders } from './kv-encoders.ts';
-import { statsOf } from './kv-stats.ts';
+import { statsOf, traceSubjectOf } from './kv-stats.ts';
 import { TXN_OPS_IN_ALL_MAX } from './limits.ts';
 import { streamRange } from './range-stream.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
@@ -150,16 +152,20 @@ function unloadIfLarge<R extends OpResult>(
 class ProposedCall<R extends WriteResult> implements ProposalListener, CallContent {
   readonly #call: UnaryCall;
   readonly #reader: KvReader;
-  readonly #command: Command;
+  readonly #proposal: Proposal;
   readonly #encoder: MessageEncoder<R>;
   #result: R | undefined = undefined;
 
-  constructor(reader: KvReader, call: UnaryCall, command: Command, encoder: MessageEncoder<R>) {
+  constructor(reader: KvReader, call: UnaryCall, proposal: Proposal, encoder: MessageEncoder<R>) {
     this.#reader = reader;
     this.#call = call;
-    this.#command = command;
+    this.#proposal = proposal;
     this.#encoder = encoder;
     call.content = this;
+  }
+
+  get times(): Proposal {
+    return this.#proposal;
   }
 
   get caller(): UnaryCall {
@@ -180,7 +186,11 @@ class ProposedCall<R extends WriteResult> implements ProposalListener, CallConte
   stats(): CallStats {
     const result = this.#result;
     const sizeBytes = result === undefined ? 0 : this.#encoder.sizeBytes(result);
-    return statsOf(this.#command, result, sizeBytes);
+    return statsOf(this.#proposal.command, result, sizeBytes);
+  }
+
+  subject(): CallSubject {
+    return traceSubjectOf(this.#proposal.command, this.#result);
   }
 }
 
@@ -198,11 +208,7 @@ function propose<R extends WriteResult>(
     const refusal = check(proposal.command);
     if (refusal !== undefined) failWith(call, refusal);
     else if (caller instanceof EtcdError) failCall(call, caller);
-    else
-      deps.proposer.submit(
-        proposal,
-        new ProposedCall(deps.reader, call, proposal.command, encoder),
-      );
+    else deps.proposer.submit(proposal, new ProposedCall(deps.reader, call, proposal, encoder));
   } catch (error) {
     failCall(call, error);
   }
@@ -210,6 +216,7 @@ function propose<R extends WriteResult>(
 
 /** A range that waits for its read index. */
 class RangeCall implements ReadListener, CallContent {
+  readonly times = { askedMs: 0, applyMs: 0, appliedMs: 0, entryIndex: 0 };
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
   readonly #request: RangeRequest;
@@ -232,6 +239,7 @@ class RangeCall implements ReadListener, CallContent {
   onReadable(error: EtcdError | undefined, askedMs?: number): void {
     if (error === undefined) {
       this.#askedMs = askedMs;
+      this.times.askedMs = askedMs ?? 0;
       if (!this.#call.finished) this.read();
       return;
     }
@@ -251,6 +259,7 @@ class RangeCall implements ReadListener, CallContent {
       this.#identity = caller;
     }
     const done = (result: RangeResult | EtcdError): void => this.#respond(result);
+    this.times.applyMs = SYSTEM_CLOCK.monotonicMs();
     reader.range(this.#request, done, this.#askedMs, this.#call);
   }
 
@@ -260,6 +269,7 @@ class RangeCall implements ReadListener, CallContent {
       failCall(this.#call, result);
       return;
     }
+    if (result.kvs.length > 1) this.times.appliedMs = SYSTEM_CLOCK.monotonicMs();
     const { reader, encoders } = this.#deps;
     this.#result = unloadIfLarge(reader, this.#call, encoders.range, result);
     this.#call.respond(encoders.range, this.#result);
@@ -269,6 +279,10 @@ class RangeCall implements ReadListener, CallContent {
     const result = this.#result;
     const sizeBytes = result === undefined ? 0 : this.#deps.encoders.range.sizeBytes(result);
     return statsOf({ kind: 'range', request: this.#request }, result, sizeBytes);
+  }
+
+  subject(): CallSubject {
+    return traceSubjectOf({ kind: 'range', request: this.#request }, this.#result);
   }
 }
 
@@ -307,7 +321,7 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
     else
       deps.proposer.submit(
         proposal,
-        new ProposedCall(deps.reader, call, command, deps.encoders.txn),
+        new ProposedCall(deps.reader, call, proposal, deps.encoders.txn),
       );
   } catch (error) {
     failCall(call, error);
@@ -316,6 +330,7 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
 
 /** A read-only transaction, which waits like a range. */
 class ReadTxnCall implements ReadListener, CallContent {
+  readonly times = { askedMs: 0, applyMs: 0, appliedMs: 0, entryIndex: 0 };
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
   readonly #request: TxnRequest;
@@ -332,7 +347,8 @@ class ReadTxnCall implements ReadListener, CallContent {
     return this.#call;
   }
 
-  onReadable(error: EtcdError | undefined): void {
+  onReadable(error: EtcdError | undefined, askedMs = 0): void {
+    this.times.askedMs = askedMs;
     if (error !== undefined) failCall(this.#call, error);
     else if (!this.#call.finished) this.read();
   }
@@ -352,9 +368,11 @@ class ReadTxnCall implements ReadListener, CallContent {
         failCall(this.#call, result);
         return;
       }
+      this.times.appliedMs = SYSTEM_CLOCK.monotonicMs();
       this.#result = unloadIfLarge(reader, this.#call, encoders.txn, result);
       this.#call.respond(encoders.txn, this.#result);
     };
+    this.times.applyMs = SYSTEM_CLOCK.monotonicMs();
     reader.txn(this.#request, done, this.#call);
   }
 
@@ -362,6 +380,10 @@ class ReadTxnCall implements ReadListener, CallContent {
     const result = this.#result;
     const sizeBytes = result === undefined ? 0 : this.#deps.encoders.txn.sizeBytes(result);
     return statsOf({ kind: 'txn', request: this.#request }, result, sizeBytes);
+  }
+
+  subject(): CallSubject {
+    return traceSubjectOf({ kind: 'txn', request: this.#request }, this.#result);
   }
 }
 

@@ -1,6 +1,7 @@
 // Computes the details logged for a slow key-value call, on demand. etcd:
 // server/etcdserver/api/v3rpc/interceptor.go logUnaryRequestStats, whose odd counts are kept.
 
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import {
   type RequestOp,
   sizeDeleteRangeRequest,
@@ -12,7 +13,9 @@ import {
 import { deleteRangeText, putText, rangeText, txnText } from '../../lib/proto/request-text.ts';
 import type { Command } from '../apply/command.ts';
 import type { ApplyResult, TxnResult } from '../apply/result.ts';
-import { type CallStats, UNKNOWN_STATS } from './grpc/types.ts';
+import { type CallStats, type CallSubject, UNKNOWN_STATS } from './grpc/types.ts';
+import { isReadOnlyTxn } from './kv-checks.ts';
+import { TRACED_KEY_BYTES_MAX } from './limits.ts';
 
 /** `result` is undefined for a call that failed, and `responseBytes` zero. */
 export function statsOf(
@@ -75,4 +78,44 @@ function txnStats(
     responseBytes,
     requestContent: txnText(request),
   };
+}
+
+/** etcd: the fields of the traces in etcdserver/v3_server.go and etcdserver/txn. */
+export function traceSubjectOf(command: Command, result: ApplyResult | undefined): CallSubject {
+  const subject = (operation: string, detail: CallSubject['detail']): CallSubject => ({
+    operation,
+    detail:
+      result !== undefined && 'revision' in result
+        ? { ...detail, response_revision: result.revision }
+        : detail,
+  });
+  switch (command.kind) {
+    case 'range':
+      return subject('range', {
+        range_begin: keyText(command.request.key),
+        range_end: keyText(command.request.rangeEnd),
+        ...(result?.kind === 'range' && { response_count: result.kvs.length }),
+      });
+    case 'put':
+      return subject('put', {
+        key: keyText(command.request.key),
+        req_size: sizePutRequest(command.request),
+      });
+    case 'deleteRange':
+      return subject('delete_range', {
+        key: keyText(command.request.key),
+        range_end: keyText(command.request.rangeEnd),
+      });
+    case 'txn':
+      return subject('transaction', {
+        read_only: isReadOnlyTxn(command.request),
+        ...(result?.kind === 'txn' && { number_of_response: result.responses.length }),
+      });
+    default:
+      return subject(command.kind, {});
+  }
+}
+
+function keyText(key: Uint8Array): string {
+  return escapeControls(Buffer.from(key.subarray(0, TRACED_KEY_BYTES_MAX)).toString());
 }

@@ -123,3 +123,12 @@ export const REDIRECT_WATCHER_MS = 5;
 
 /** The most calls or watchers that are redirected in one turn: a few milliseconds of work. */
 export const REDIRECTS_PER_TICK = 2000;
+
+/** etcd: v3_server.go traceThreshold. */
+export const TRACE_MS_MIN = 100;
+
+/** One trace in this time for each phase: a slow member must not also flood its log. */
+export const TRACE_INTERVAL_MS = 1000;
+
+/** A key in a trace is cut to this; it is more than Kubernetes' usual ones. */
+export const TRACED_KEY_BYTES_MAX = 256;

@@ -39,6 +39,7 @@ import { createLockService } from '../../rpc/queue/lock-service.ts';
 import { Places } from '../../rpc/queue/places.ts';
 import { RecentCalls } from '../../rpc/recent-calls.ts';
 import { Redirects } from '../../rpc/redirects.ts';
+import { RequestTraces } from '../../rpc/request-traces.ts';
 import { ResponseHeaderWriter } from '../../rpc/response-header.ts';
 import { createTenantService } from '../../rpc/tenants/tenant-service.ts';
 import { createWatchService } from '../../rpc/watch-service.ts';
@@ -324,6 +325,12 @@ function createGrpcServer(
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
     connection: connectionOptions(config.maxConcurrentStreams),
     openUpload: (call, refuse) => tenancy.admission.openUpload(call, refuse),
+    tracer: new RequestTraces(
+      config.warningApplyDurationMs,
+      member.metrics.entryTimes,
+      SYSTEM_CLOCK,
+      logging.logger('rpc/request-traces.ts'),
+    ),
     slowCallMs: config.warningUnaryRequestDurationMs,
     interceptor:
       recent === undefined

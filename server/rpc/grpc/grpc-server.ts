@@ -56,6 +56,8 @@ export interface GrpcServerOptions {
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
   readonly slowCallMs?: number;
+  /** Is given the unary calls that take longer than its threshold. */
+  readonly tracer?: { readonly thresholdMs: number; trace(call: UnaryCall, endMs: number): void };
   /** Charges an unfinished request to an owner (default: the client's address). */
   readonly openUpload?: UploadOpener;
   readonly interceptor?: Interceptor;
@@ -87,6 +89,7 @@ export class GrpcServer implements SessionServer {
   readonly #onFinished: FinishObserver | undefined;
   readonly #sessions: Set<GrpcSession> = new Set();
   readonly #slowCallMs: number;
+  readonly #tracer: GrpcServerOptions['tracer'];
   #keepaliveMs: number;
 
   constructor(options: GrpcServerOptions) {
@@ -120,6 +123,7 @@ export class GrpcServer implements SessionServer {
     this.#extensiveMetrics = options.extensiveMetrics ?? false;
     this.#interceptor = options.interceptor;
     this.#onFinished = options.onFinished;
+    this.#tracer = options.tracer;
     this.#slowCallMs = options.slowCallMs ?? Number.POSITIVE_INFINITY;
     this.#keepaliveMs = options.clock.monotonicMs();
   }
@@ -189,7 +193,10 @@ export class GrpcServer implements SessionServer {
     if (call.kind === 'unary' && call.isWrite) this.delayed.onWriteEnded(status, nowMs);
     entry.metrics.handlingSeconds?.observe(spanMs / 1000);
     if (this.#onFinished !== undefined) this.#onFinished(call, status);
-    if (spanMs > this.#slowCallMs && call.kind === 'unary') this.#warnSlowCall(call, spanMs);
+    if (call.kind !== 'unary') return;
+    if (this.#tracer !== undefined && spanMs > this.#tracer.thresholdMs)
+      this.#tracer.trace(call, nowMs);
+    if (spanMs > this.#slowCallMs) this.#warnSlowCall(call, spanMs);
   }
 
   onSessionClosed(session: GrpcSession): void {

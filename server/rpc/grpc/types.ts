@@ -169,7 +169,27 @@ export const UNKNOWN_STATS: CallStats = {
   requestContent: '',
 };
 
+/** When a request reached each stage, on the monotonic clock; 0 for a stage that it did not. */
+export interface CallTimes {
+  /** It was proposed, or its read index was requested. */
+  readonly askedMs: number;
+  /** The store began to write or read it. */
+  readonly applyMs: number;
+  /** The store was done. A small response is not timed separately. */
+  readonly appliedMs: number;
+  /** 0 for a read. */
+  readonly entryIndex: number;
+}
+
+/** The `operation` and `detail` of etcd's trace line. */
+export interface CallSubject {
+  readonly operation: string;
+  readonly detail: Readonly<Record<string, string | number | boolean>>;
+}
+
 export interface CallContent {
+  readonly times: CallTimes;
+  subject(): CallSubject;
   /** Runs before `respond` or `fail` returns. */
   stats(): CallStats;
 }
