@@ -13,6 +13,7 @@ import { backupMetrics } from './backup-metrics.ts';
 import { Metric } from './metric.ts';
 import { userMetrics } from './user-metrics.ts';
 
+const CONTROLLERS = ['etcdcluster', 'etcdbackup', 'etcduser'] as const;
 const CONTROLLER = { controller: 'etcdcluster' } as const;
 const QUEUE = { name: 'etcdcluster', controller: 'etcdcluster' } as const;
 const LEASE = { name: 'etcd-ts-operator' } as const;
@@ -69,10 +70,12 @@ export class OperatorMetrics {
     this.#requests = counter('rest_client_requests_total', 'Requests to the API server.');
     this.#acts = counter('etcd_ts_operator_events_total', 'Events recorded, by reason.');
     this.#isLeader = gauge('leader_election_master_status', '1 while this operator is the leader.');
-    for (const result of ['success', 'error', 'requeue', 'requeue_after']) {
-      this.#rounds.add({ ...CONTROLLER, result }, 0);
+    for (const controller of CONTROLLERS) {
+      for (const result of ['success', 'error', 'requeue', 'requeue_after']) {
+        this.#rounds.add({ controller, result }, 0);
+      }
+      this.#errors.add({ controller }, 0);
     }
-    this.#errors.add(CONTROLLER, 0);
     this.#retries.add(QUEUE, 0);
     this.setLeader(false);
   }
@@ -100,10 +103,14 @@ export class OperatorMetrics {
     this.#acts.add({ type, reason });
   }
 
-  countRound(result: RoundResult['kind'], tookMs: number): void {
-    this.#rounds.add({ ...CONTROLLER, result: RESULTS[result] });
-    this.#seconds.observe(CONTROLLER, tookMs / 1000);
-    if (result === 'failed') this.#errors.add(CONTROLLER);
+  countRound(
+    result: RoundResult['kind'],
+    tookMs: number,
+    controller: (typeof CONTROLLERS)[number] = 'etcdcluster',
+  ): void {
+    this.#rounds.add({ controller, result: RESULTS[result] });
+    this.#seconds.observe({ controller }, tookMs / 1000);
+    if (result === 'failed') this.#errors.add({ controller });
   }
 
   text(

@@ -74,7 +74,7 @@ export async function runOperator(
   const kube = buildKube(parts);
   const controller = buildController(parts, kube);
   const users = buildUsers({ ...parts, kube }, loopLog(log));
-  const backups = buildBackups({ store, events, log, config });
+  const backups = buildBackups(parts);
   const listening = await serve(config, {
     '/healthz': () => OK,
     // A standby is ready too: its caches are synced, and it can take over immediately.
@@ -179,19 +179,19 @@ function buildController(parts: ControllerParts, kube: ClusterObjects): Controll
 }
 
 /** Backups have their own loop, so that their waits do not delay work on members. */
-function buildBackups({
-  store,
-  events,
-  log,
-  config,
-}: Pick<ControllerParts, 'store' | 'events' | 'log' | 'config'>): RoundLoop {
+function buildBackups({ store, events, log, config, metrics }: ControllerParts): RoundLoop {
   const ports = {
     backups: new BackupObjects(store, events),
     clock: SYSTEM_CLOCK,
     agentImage: config.agentImage,
   };
   return new RoundLoop(
-    { clock: SYSTEM_CLOCK, random: Math.random, log: loopLog(log) },
+    {
+      clock: SYSTEM_CLOCK,
+      random: Math.random,
+      log: loopLog(log),
+      onRound: (_, { kind }, durationMs) => metrics.countRound(kind, durationMs, 'etcdbackup'),
+    },
     (key, signals) => runBackupRound(ports, key, signals),
   );
 }
