@@ -85,6 +85,8 @@ metrics:
     enabled: false
     # -- Labels that Prometheus selects it by.
     labels: {}
+    # -- PromQL label matchers that limit the alerts to some members, like `job!="kube-etcd"`.
+    selector: ""
 
 tests:
   # -- Image of `helm test`; that of the members when empty, if it is one of etcd-ts. It needs etcdctl in its PATH, or

@@ -11,7 +11,41 @@ export interface Alert {
   readonly description: string;
 }
 
+/**
+ * The labels of a scraped process. Job names are the user's choice, so a target is recognized by a
+ * series that only members or operators have.
+ */
+export const TARGET = 'job, instance, namespace, pod';
+
+export const OPERATOR_LEASE = 'leader_election_master_status{name="etcd-ts-operator"}';
+
+/** Only with the chart's own monitor is the label of this release's operator known. */
+const OWN_LEASE =
+  'leader_election_master_status{name="etcd-ts-operator"{{ if .Values.metrics.serviceMonitor.enabled }},namespace="{{ .Release.Namespace }}"{{ end }}}';
+
+/** Follows each rule of the cluster chart. */
+export const MEMBER_FILTER: string = `{{ with .Values.metrics.alerts.selector }} and on (${TARGET}) up{ {{- trim . -}} }{{ end }}`;
+
+const RUNBOOK = 'https://github.com/etcd-ts/etcd-ts/blob/main/docs/alerts.md';
+
 export const MEMBER_ALERTS: readonly Alert[] = [
+  {
+    alert: 'EtcdMemberDown',
+    expr: `up == 0 and on (${TARGET}) (last_over_time(etcd_server_has_leader[1d]) or up{container="etcd",endpoint="metrics"})`,
+    for: '3m',
+    severity: 'warning',
+    summary: 'An etcd member does not answer Prometheus.',
+    description: 'It has stopped, is unreachable, or is blocked by its disk. Read its log.',
+  },
+  {
+    alert: 'EtcdShortOfProcessor',
+    expr: 'rate(etcd_server_event_loop_busy_seconds_total[5m]) > 0.8',
+    for: '10m',
+    severity: 'warning',
+    summary: 'An etcd member is short of processor time.',
+    description:
+      'Requests wait for its main thread. Find the load with etcdctl top clients, or raise its CPU limit.',
+  },
   {
     alert: 'EtcdNoLeader',
     expr: 'etcd_server_has_leader == 0',
@@ -31,7 +65,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdSlowSync',
-    expr: 'histogram_quantile(0.99, sum by (namespace, pod, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5',
+    expr: `histogram_quantile(0.99, sum by (${TARGET}, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5`,
     for: '10m',
     severity: 'warning',
     summary: 'The disk of an etcd member is slow.',
@@ -39,7 +73,8 @@ export const MEMBER_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdDiskStalled',
-    expr: 'max_over_time(etcd_disk_stalled_seconds[5m]) > 5',
+    // No scrape succeeds during some stalls, so the range must reach back to one before it.
+    expr: '(max_over_time(etcd_disk_stalled_seconds[5m]) > 5 or increase(etcd_disk_stall_seconds_total[10m]) > 0)',
     for: '0m',
     severity: 'critical',
     summary: 'The disk of an etcd member does not respond.',
@@ -53,6 +88,14 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     summary: 'The disk of an etcd member is nearly full.',
     description:
       'The member will soon stop serving, or refuse writes. Raise spec.storage.size, or delete keys and compact.',
+  },
+  {
+    alert: 'EtcdDiskSpaceLow',
+    expr: 'etcd_disk_free_bytes < 0.1 * etcd_disk_size_bytes unless etcd_disk_free_bytes > 2 * (etcd_server_quota_backend_bytes > 0) unless etcd_disk_nearly_full > 0',
+    for: '5m',
+    severity: 'warning',
+    summary: 'The file system of an etcd member has less than a tenth free.',
+    description: 'Raise spec.storage.size, or compact and defragment.',
   },
   {
     alert: 'EtcdDiskDamaged',
@@ -84,7 +127,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     for: '5m',
     severity: 'warning',
     summary: 'etcd proposals are failing.',
-    description: 'Writes fail, usually because there is no leader.',
+    description: 'Writes time out: there is no leader, or a disk or the network is slow.',
   },
   {
     alert: 'EtcdDatabaseNearlyFull',
@@ -97,7 +140,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdManyOpenFiles',
-    expr: 'process_open_fds / process_max_fds > 0.8 and on (namespace, pod) etcd_server_has_leader',
+    expr: `process_open_fds / process_max_fds > 0.8 and on (${TARGET}) etcd_server_has_leader`,
     for: '10m',
     severity: 'warning',
     summary: 'An etcd member is running out of file descriptors.',
@@ -177,15 +220,24 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdOperatorFails',
-    expr: 'increase(controller_runtime_reconcile_errors_total[15m]) > 10',
+    expr: `increase(controller_runtime_reconcile_errors_total[15m]) > 10 and on (${TARGET}) ${OPERATOR_LEASE}`,
     for: '15m',
     severity: 'warning',
     summary: 'The etcd operator keeps failing to reconcile.',
     description: 'Its log has the cause: permissions, admission, or an unreachable API server.',
   },
   {
+    alert: 'EtcdOperatorDown',
+    expr: `absent(${OWN_LEASE})`,
+    for: '5m',
+    severity: 'critical',
+    summary: 'No etcd operator answers Prometheus.',
+    description:
+      'Nothing is repaired or backed up, and the alerts on clusters and backups cannot fire. Look at its Pods.',
+  },
+  {
     alert: 'EtcdOperatorHasNoLeader',
-    expr: 'max(leader_election_master_status) == 0',
+    expr: `max(${OWN_LEASE}) == 0`,
     for: '5m',
     severity: 'critical',
     summary: 'No etcd operator is the leader.',
@@ -194,13 +246,18 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
 ];
 
 /** The groups of a PrometheusRule. */
-export function ruleGroups(name: string, alerts: readonly Alert[]): readonly unknown[] {
+export function ruleGroups(
+  name: string,
+  alerts: readonly Alert[],
+  filter: string,
+): readonly unknown[] {
   const rules = alerts.map(({ alert, expr, for: time, severity, summary, description }) => ({
     alert,
-    expr,
+    // The line break makes it a YAML block, in which Helm's output needs no quoting.
+    expr: `${expr}${filter}\n`,
     for: time,
     labels: { severity },
-    annotations: { summary, description },
+    annotations: { summary, description, runbook_url: `${RUNBOOK}#${alert.toLowerCase()}` },
   }));
   return [{ name, rules }];
 }

@@ -1,11 +1,15 @@
 // Defines the member and operator dashboards. The member dashboard uses etcd's metric names, so it
 // also works with upstream etcd. test/charts/dashboards.test.ts checks each expression against the
 // exposed metrics.
+import { OPERATOR_LEASE, TARGET } from './alerts.ts';
 import type { Dashboard } from './dashboard.ts';
 
 const MEMBER = 'namespace=~"$namespace",pod=~"$pod"';
 const CLUSTER = 'namespace=~"$namespace",name=~"$name"';
 const RATE = '[$__rate_interval]';
+/** Other programs have metrics of the same names. */
+const OF_MEMBERS = `and on (${TARGET}) etcd_server_has_leader`;
+const OF_OPERATORS = `and on (${TARGET}) ${OPERATOR_LEASE}`;
 
 function p99(metric: string): string {
   return `histogram_quantile(0.99, sum by (pod, le) (rate(${metric}_bucket{${MEMBER}}${RATE})))`;
@@ -94,8 +98,8 @@ export const MEMBERS_DASHBOARD: Dashboard = {
           description: 'Started and failed unary calls.',
           unit: 'ops',
           expressions: [
-            `sum(rate(grpc_server_started_total{${MEMBER},grpc_type="unary"}${RATE}))`,
-            `sum(rate(grpc_server_handled_total{${MEMBER},grpc_type="unary",grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}${RATE}))`,
+            `sum(rate(grpc_server_started_total{${MEMBER},grpc_type="unary"}${RATE}) ${OF_MEMBERS})`,
+            `sum(rate(grpc_server_handled_total{${MEMBER},grpc_type="unary",grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}${RATE}) ${OF_MEMBERS})`,
           ],
         },
         {
@@ -227,19 +231,39 @@ export const MEMBERS_DASHBOARD: Dashboard = {
           title: 'Memory',
           description: 'Resident.',
           unit: 'bytes',
-          expressions: [`process_resident_memory_bytes{${MEMBER}}`],
+          expressions: [`process_resident_memory_bytes{${MEMBER}} ${OF_MEMBERS}`],
         },
         {
           title: 'CPU',
           description: 'Cores in use.',
           unit: 'short',
-          expressions: [perPod('process_cpu_seconds_total')],
+          expressions: [
+            `sum by (pod) (rate(process_cpu_seconds_total{${MEMBER}}${RATE}) ${OF_MEMBERS})`,
+          ],
         },
         {
           title: 'Open files',
           description: 'Share of the file descriptor limit.',
           unit: 'percentunit',
-          expressions: [`process_open_fds{${MEMBER}} / process_max_fds{${MEMBER}}`],
+          expressions: [`process_open_fds{${MEMBER}} / process_max_fds{${MEMBER}} ${OF_MEMBERS}`],
+        },
+        {
+          title: 'Event loop: busy',
+          description: 'Near 1, requests wait for processor time. etcd-ts only.',
+          unit: 'percentunit',
+          expressions: [perPod('etcd_server_event_loop_busy_seconds_total')],
+        },
+        {
+          title: 'Event loop: delay, p99',
+          description: 'Every step of a request can wait this long. etcd-ts only.',
+          unit: 's',
+          expressions: [p99('etcd_server_event_loop_delay_seconds')],
+        },
+        {
+          title: 'Memory by use',
+          description: 'Estimates of the uses that grow with the load. etcd-ts only.',
+          unit: 'bytes',
+          expressions: [`sum by (pod, use) (etcd_server_memory_used_bytes{${MEMBER}})`],
         },
       ],
     },
@@ -318,7 +342,9 @@ export const OPERATOR_DASHBOARD: Dashboard = {
           title: 'Reconciles',
           description: 'By result.',
           unit: 'ops',
-          expressions: [`sum by (result) (rate(controller_runtime_reconcile_total${RATE}))`],
+          expressions: [
+            `sum by (result) (rate(controller_runtime_reconcile_total${RATE}) ${OF_OPERATORS})`,
+          ],
         },
         {
           title: 'Reconcile duration, p99',
@@ -326,34 +352,39 @@ export const OPERATOR_DASHBOARD: Dashboard = {
             'Rounds wait for members and the API server: seconds mean that one of them is slow.',
           unit: 's',
           expressions: [
-            `histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket${RATE})))`,
+            `histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket${RATE}) ${OF_OPERATORS}))`,
           ],
         },
         {
           title: 'Failed reconciles',
           description: 'The log of the operator says why.',
           unit: 'ops',
-          expressions: [`sum(rate(controller_runtime_reconcile_errors_total${RATE}))`],
+          expressions: [
+            `sum(rate(controller_runtime_reconcile_errors_total${RATE}) ${OF_OPERATORS})`,
+          ],
         },
         {
           title: 'Queue',
           description:
             'Clusters that wait, and rounds under way. Raise --workers where clusters wait for long.',
           unit: 'none',
-          expressions: ['sum(workqueue_depth)', 'sum(controller_runtime_active_workers)'],
+          expressions: [
+            `sum(workqueue_depth ${OF_OPERATORS})`,
+            `sum(controller_runtime_active_workers ${OF_OPERATORS})`,
+          ],
         },
         {
           title: 'Longest running reconcile',
           description: 'More than 20 s: something hangs.',
           unit: 's',
-          expressions: ['max(workqueue_longest_running_processor_seconds)'],
+          expressions: [`max(workqueue_longest_running_processor_seconds ${OF_OPERATORS})`],
         },
         {
           title: 'Requests to the API server',
           description:
             'By status code. 403: permissions are missing; 409: write conflict; 429: the server is busy.',
           unit: 'ops',
-          expressions: [`sum by (code) (rate(rest_client_requests_total${RATE}))`],
+          expressions: [`sum by (code) (rate(rest_client_requests_total${RATE}) ${OF_OPERATORS})`],
         },
         {
           title: 'Events',
@@ -365,13 +396,13 @@ export const OPERATOR_DASHBOARD: Dashboard = {
           title: 'Leader',
           description: 'Exactly one operator should be the leader.',
           unit: 'none',
-          expressions: ['sum(leader_election_master_status)'],
+          expressions: [`sum(${OPERATOR_LEASE})`],
         },
         {
           title: 'Memory',
           description: 'Resident.',
           unit: 'bytes',
-          expressions: ['process_resident_memory_bytes and on (pod) leader_election_master_status'],
+          expressions: [`process_resident_memory_bytes ${OF_OPERATORS}`],
         },
       ],
     },

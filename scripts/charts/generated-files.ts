@@ -9,7 +9,7 @@ import { SPEC_SCHEMA } from '../../operator/api/cluster-schema.ts';
 import { CLUSTER_CRD, type CustomResourceDefinition, MEMBER_CRD } from '../../operator/api/crd.ts';
 import type { Schema } from '../../operator/api/schema.ts';
 import { USER_CRD } from '../../operator/api/user-crd.ts';
-import { type Alert, MEMBER_ALERTS, OPERATOR_ALERTS, ruleGroups } from './alerts.ts';
+import { type Alert, MEMBER_ALERTS, MEMBER_FILTER, OPERATOR_ALERTS, ruleGroups } from './alerts.ts';
 import { type KubeObject, loadChart, renderObjects, type Values } from './chart.ts';
 import { dashboardJson } from './dashboard.ts';
 import { MEMBERS_DASHBOARD, OPERATOR_DASHBOARD } from './dashboards.ts';
@@ -54,8 +54,16 @@ export function chartFiles(): ReadonlyMap<string, string> {
 function monitoringFiles(): readonly (readonly [string, string])[] {
   const members = dashboardJson(MEMBERS_DASHBOARD);
   const operator = dashboardJson(OPERATOR_DASHBOARD);
-  const inCluster = { folder: 'etcd-ts-cluster', name: 'etcd-ts-cluster.name' };
-  const inOperator = { folder: 'etcd-ts-operator', name: 'etcd-ts-operator.monitoringName' };
+  const inCluster = {
+    folder: 'etcd-ts-cluster',
+    name: 'etcd-ts-cluster.name',
+    filter: MEMBER_FILTER,
+  };
+  const inOperator = {
+    folder: 'etcd-ts-operator',
+    name: 'etcd-ts-operator.monitoringName',
+    filter: '',
+  };
   return [
     ['docs/dashboards/etcd.json', formatJson(JSON.parse(members))],
     ['docs/dashboards/etcd-operator.json', formatJson(JSON.parse(operator))],
@@ -69,7 +77,7 @@ function monitoringFiles(): readonly (readonly [string, string])[] {
 }
 
 function monitoringTemplates(
-  { folder, name }: { readonly folder: string; readonly name: string },
+  { folder, name, filter }: Readonly<Record<'folder' | 'name' | 'filter', string>>,
   dashboard: { readonly file: string; readonly text: string },
   alerts: readonly Alert[],
 ): readonly (readonly [string, string])[] {
@@ -97,12 +105,15 @@ data:
 ${indented(withoutActions(dashboard.text), 4)}{{- end }}
 `;
   const rule = 'apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule';
-  const groups = dump({ groups: ruleGroups('etcd', alerts) }, { noRefs: true, lineWidth: 100 });
+  const groups = dump(
+    { groups: ruleGroups('etcd', alerts, filter) },
+    { noRefs: true, lineWidth: -1 },
+  );
   return [
     [`charts/${folder}/templates/dashboard.yaml`, map],
     [
       `charts/${folder}/templates/prometheusrule.yaml`,
-      `${header(rule, 'alerts', 'alerts')}spec:\n${indented(withoutActions(groups), 2)}{{- end }}\n`,
+      `${header(rule, 'alerts', 'alerts')}spec:\n${indented(groups, 2)}{{- end }}\n`,
     ],
   ];
 }
@@ -213,7 +224,9 @@ function metricsSchema(strings: JsonSchema): JsonSchema {
       dashboards: part("ConfigMap with Grafana's dashboard.", {
         annotations: { ...strings, description: 'Its annotations.' },
       }),
-      alerts: part('PrometheusRule of the Prometheus operator.'),
+      alerts: part('PrometheusRule of the Prometheus operator.', {
+        selector: { type: 'string', description: 'PromQL label matchers of the members.' },
+      }),
     },
   };
 }

@@ -368,7 +368,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum(rate(grpc_server_started_total{namespace=~\"$namespace\",pod=~\"$pod\",grpc_type=\"unary\"}[$__rate_interval]))",
+              "expr": "sum(rate(grpc_server_started_total{namespace=~\"$namespace\",pod=~\"$pod\",grpc_type=\"unary\"}[$__rate_interval]) and on (job, instance, namespace, pod) etcd_server_has_leader)",
               "legendFormat": "__auto"
             },
             {
@@ -377,7 +377,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum(rate(grpc_server_handled_total{namespace=~\"$namespace\",pod=~\"$pod\",grpc_type=\"unary\",grpc_code=~\"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded\"}[$__rate_interval]))",
+              "expr": "sum(rate(grpc_server_handled_total{namespace=~\"$namespace\",pod=~\"$pod\",grpc_type=\"unary\",grpc_code=~\"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded\"}[$__rate_interval]) and on (job, instance, namespace, pod) etcd_server_has_leader)",
               "legendFormat": "__auto"
             }
           ]
@@ -985,7 +985,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "process_resident_memory_bytes{namespace=~\"$namespace\",pod=~\"$pod\"}",
+              "expr": "process_resident_memory_bytes{namespace=~\"$namespace\",pod=~\"$pod\"} and on (job, instance, namespace, pod) etcd_server_has_leader",
               "legendFormat": "__auto"
             }
           ]
@@ -1019,7 +1019,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (pod) (rate(process_cpu_seconds_total{namespace=~\"$namespace\",pod=~\"$pod\"}[$__rate_interval]))",
+              "expr": "sum by (pod) (rate(process_cpu_seconds_total{namespace=~\"$namespace\",pod=~\"$pod\"}[$__rate_interval]) and on (job, instance, namespace, pod) etcd_server_has_leader)",
               "legendFormat": "__auto"
             }
           ]
@@ -1053,7 +1053,109 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "process_open_fds{namespace=~\"$namespace\",pod=~\"$pod\"} / process_max_fds{namespace=~\"$namespace\",pod=~\"$pod\"}",
+              "expr": "process_open_fds{namespace=~\"$namespace\",pod=~\"$pod\"} / process_max_fds{namespace=~\"$namespace\",pod=~\"$pod\"} and on (job, instance, namespace, pod) etcd_server_has_leader",
+              "legendFormat": "__auto"
+            }
+          ]
+        },
+        {
+          "id": 30,
+          "type": "timeseries",
+          "title": "Event loop: busy",
+          "description": "Near 1, requests wait for processor time. etcd-ts only.",
+          "gridPos": {
+            "x": 0,
+            "y": 65,
+            "w": 8,
+            "h": 8
+          },
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (pod) (rate(etcd_server_event_loop_busy_seconds_total{namespace=~\"$namespace\",pod=~\"$pod\"}[$__rate_interval]))",
+              "legendFormat": "__auto"
+            }
+          ]
+        },
+        {
+          "id": 31,
+          "type": "timeseries",
+          "title": "Event loop: delay, p99",
+          "description": "Every step of a request can wait this long. etcd-ts only.",
+          "gridPos": {
+            "x": 8,
+            "y": 65,
+            "w": 8,
+            "h": 8
+          },
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "histogram_quantile(0.99, sum by (pod, le) (rate(etcd_server_event_loop_delay_seconds_bucket{namespace=~\"$namespace\",pod=~\"$pod\"}[$__rate_interval])))",
+              "legendFormat": "__auto"
+            }
+          ]
+        },
+        {
+          "id": 32,
+          "type": "timeseries",
+          "title": "Memory by use",
+          "description": "Estimates of the uses that grow with the load. etcd-ts only.",
+          "gridPos": {
+            "x": 16,
+            "y": 65,
+            "w": 8,
+            "h": 8
+          },
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "bytes",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (pod, use) (etcd_server_memory_used_bytes{namespace=~\"$namespace\",pod=~\"$pod\"})",
               "legendFormat": "__auto"
             }
           ]

@@ -387,7 +387,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (result) (rate(controller_runtime_reconcile_total[$__rate_interval]))",
+              "expr": "sum by (result) (rate(controller_runtime_reconcile_total[$__rate_interval]) and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             }
           ]
@@ -421,7 +421,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket[$__rate_interval])))",
+              "expr": "histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket[$__rate_interval]) and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"}))",
               "legendFormat": "__auto"
             }
           ]
@@ -455,7 +455,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum(rate(controller_runtime_reconcile_errors_total[$__rate_interval]))",
+              "expr": "sum(rate(controller_runtime_reconcile_errors_total[$__rate_interval]) and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             }
           ]
@@ -489,7 +489,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum(workqueue_depth)",
+              "expr": "sum(workqueue_depth and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             },
             {
@@ -498,7 +498,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum(controller_runtime_active_workers)",
+              "expr": "sum(controller_runtime_active_workers and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             }
           ]
@@ -532,7 +532,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max(workqueue_longest_running_processor_seconds)",
+              "expr": "max(workqueue_longest_running_processor_seconds and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             }
           ]
@@ -566,7 +566,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (code) (rate(rest_client_requests_total[$__rate_interval]))",
+              "expr": "sum by (code) (rate(rest_client_requests_total[$__rate_interval]) and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             }
           ]
@@ -634,7 +634,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum(leader_election_master_status)",
+              "expr": "sum(leader_election_master_status{name=\"etcd-ts-operator\"})",
               "legendFormat": "__auto"
             }
           ]
@@ -668,7 +668,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "process_resident_memory_bytes and on (pod) leader_election_master_status",
+              "expr": "process_resident_memory_bytes and on (job, instance, namespace, pod) leader_election_master_status{name=\"etcd-ts-operator\"}",
               "legendFormat": "__auto"
             }
           ]
