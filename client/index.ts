@@ -50,5 +50,12 @@ export { Session, type SessionOptions } from './session.ts';
 export type { TenantLimits, TenantOptions, TenantQuota, Tenants } from './tenants.ts';
 export { readTlsFiles, type TlsFiles, type TlsOptions, type TlsSource } from './tls.ts';
 export type { Credentials } from './token.ts';
-export type { HotKeysOptions, PrefixSizesOptions, Top, TopOptions } from './top.ts';
+export type {
+  HotKeysOptions,
+  PrefixSizesOptions,
+  Top,
+  TopClientsOptions,
+  TopHistoryOptions,
+  TopOptions,
+} from './top.ts';
 export { isCompaction, WatchCanceledError, type Watcher, type WatchOptions } from './watch.ts';

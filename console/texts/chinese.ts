@@ -313,6 +313,11 @@ export const CHINESE: typeof ENGLISH = {
   readRate: '每秒读取',
   writeRate: '每秒写入',
   share: '占比',
+  historySizes: '按前缀统计历史版本',
+  historySizesNote: '历史版本在压缩之前一直占用空间',
+  measure: '统计',
+  oldRevisions: '历史版本数',
+  rewrittenKey: '被改写的键',
   sizes: '按前缀统计大小',
   sizesNote: (size) => `键和值共 ${size}，不含历史版本`,
 

@@ -332,6 +332,11 @@ export const ENGLISH = {
   readRate: 'Reads/s',
   writeRate: 'Writes/s',
   share: 'Share',
+  historySizes: 'History by prefix',
+  historySizesNote: 'Old revisions take space until they are compacted',
+  measure: 'Measure',
+  oldRevisions: 'Old revisions',
+  rewrittenKey: 'Rewritten key',
   sizes: 'Size by prefix',
   sizesNote: (size: string) => `${size} of keys and values, without history`,
 

@@ -1,6 +1,7 @@
-// The view of hot keys and size by prefix. The member counts requests only while it is open.
+// The view of hot keys, sizes and history. The member counts requests only while it is open.
 
-import type { Binary } from '../../server/console/api.ts';
+import { useState } from 'preact/hooks';
+import type { Binary, HistoryRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { showNumber, showSize } from '../format.ts';
 import { HOT_COUNT_MS, POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
@@ -11,6 +12,11 @@ import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 import { TenantCards } from './tenants.tsx';
 
+interface Level {
+  readonly prefix: Binary;
+  readonly separator: Binary;
+}
+
 export function Top({ session, mayEdit, params: { prefix = '', separator = '/' } }: ViewProps) {
   return (
     <>
@@ -19,6 +25,7 @@ export function Top({ session, mayEdit, params: { prefix = '', separator = '/' }
         <ParamField name="separator" value={separator} />
       </div>
       <Sizes prefix={prefix} separator={separator} />
+      <History key={`${separator} ${prefix}`} prefix={prefix} separator={separator} />
       <HotKeys key={prefix} prefix={prefix} />
       <TenantCards mayEdit={mayEdit && session.isAdmin} />
     </>
@@ -57,17 +64,9 @@ function HotKeys({ prefix }: { prefix: Binary }) {
   );
 }
 
-function Sizes({ prefix, separator }: { prefix: Binary; separator: Binary }) {
+function Sizes({ prefix, separator }: Level) {
   const query = { prefix, separator, depth: 1, limit: TOP_ROWS_MAX };
   const { data, error, isLoading, reload } = useApi('sizes', query);
-  const link = (name: Binary) =>
-    separator !== '' && name !== prefix && name.endsWith(separator) ? (
-      <a href={linkTo('top', { prefix: name, separator })}>
-        <code>{showKey(name)}</code>
-      </a>
-    ) : (
-      <KeyLink name={name} />
-    );
   return (
     <section class="card" aria-label={t.sizes}>
       <div class="bar">
@@ -81,7 +80,9 @@ function Sizes({ prefix, separator }: { prefix: Binary; separator: Binary }) {
       <Table head={[t.prefix, t.keys, t.size, t.share]} empty={isLoading ? t.loading : t.noKeys}>
         {data?.prefixes.map((row) => (
           <tr key={row.prefix}>
-            <td>{link(row.prefix)}</td>
+            <td>
+              <GroupLink name={row.prefix} prefix={prefix} separator={separator} />
+            </td>
             <td>{showNumber(row.keyCount)}</td>
             <td>{showSize(row.sizeBytes)}</td>
             <td>
@@ -91,5 +92,64 @@ function Sizes({ prefix, separator }: { prefix: Binary; separator: Binary }) {
         ))}
       </Table>
     </section>
+  );
+}
+
+function GroupLink({ name, prefix, separator }: Level & { name: Binary }) {
+  return separator !== '' && name !== prefix && name.endsWith(separator) ? (
+    <a href={linkTo('top', { prefix: name, separator })}>
+      <code>{showKey(name)}</code>
+    </a>
+  ) : (
+    <KeyLink name={name} />
+  );
+}
+
+/** It reads every revision, so it waits to be asked. */
+function History(level: Level) {
+  const [runs, setRuns] = useState(0);
+  return (
+    <section class="card" aria-label={t.historySizes}>
+      <div class="bar">
+        <h2 class="grow">{t.historySizes}</h2>
+        <small>{t.historySizesNote}</small>
+        <button type="button" onClick={() => setRuns(runs + 1)}>
+          {t.measure}
+        </button>
+      </div>
+      {runs > 0 && <HistoryTables key={runs} {...level} />}
+    </section>
+  );
+}
+
+function HistoryTables(level: Level) {
+  const { data, error, isLoading } = useApi('history-sizes', {
+    ...level,
+    depth: 1,
+    limit: TOP_ROWS_MAX,
+    sortBy: 'bytes',
+  });
+  const table = (title: string, rows: readonly HistoryRow[] | undefined, separator: Binary) => (
+    <Table head={[title, t.oldRevisions, t.size, t.share]} empty={isLoading ? t.loading : t.noKeys}>
+      {rows?.map((row) => (
+        <tr key={row.name}>
+          <td>
+            <GroupLink name={row.name} prefix={level.prefix} separator={separator} />
+          </td>
+          <td>{showNumber(row.revisions)}</td>
+          <td>{showSize(row.historyBytes)}</td>
+          <td>
+            <Share part={row.historyBytes} whole={data?.historyBytes || 1} />
+          </td>
+        </tr>
+      ))}
+    </Table>
+  );
+  return (
+    <>
+      <Problem error={error} />
+      {table(t.prefix, data?.prefixes, level.separator)}
+      {table(t.rewrittenKey, data?.keys, '')}
+    </>
   );
 }

@@ -1,6 +1,7 @@
-// Implements `etcdctl top`, which etcd does not have: hot keys, large prefixes and busy users.
+// Implements `etcdctl top`, which etcd does not have: hot keys, large prefixes and busy clients.
 
 import { ClientError } from '../../client/client-error.ts';
+import type { HotKeysOptions, PrefixSizesOptions, Top } from '../../client/top.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
@@ -10,12 +11,29 @@ import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk } from '../endpoints.ts';
 import { applyEnvironment, clientSettings, timeoutOf, withSession } from '../global-flags.ts';
 import { Display } from '../print/display.ts';
+import type { Printer } from '../print/printer.ts';
 import { type UserRate, userRatesPrinter } from '../print/tenants.ts';
-import { hotKeysPrinter, prefixSizesPrinter } from '../print/top.ts';
+import {
+  clientsPrinter,
+  historyPrinter,
+  hotKeysPrinter,
+  keyBytesPrinter,
+  prefixSizesPrinter,
+} from '../print/top.ts';
+
+const GROUP_FLAGS: NonNullable<Command['flags']> = [
+  {
+    name: 'separator',
+    kind: 'text',
+    initial: '/',
+    usage: 'separator of the levels of a key',
+  },
+  { name: 'depth', kind: 'int', initial: '1', usage: 'levels below the prefix to group by' },
+];
 
 export const topCommand: Command = {
   use: 'top <subcommand>',
-  short: 'Shows hot keys, the largest prefixes and the busiest users (etcd-ts only)',
+  short: 'Shows hot keys, the largest prefixes and the busiest clients (etcd-ts only)',
   group: Group.cluster,
   sharedFlags: [{ name: 'limit', kind: 'int', initial: '20', usage: 'maximum number of rows' }],
   commands: [
@@ -25,22 +43,41 @@ export const topCommand: Command = {
       flags: [
         CLUSTER_FLAG,
         { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
+        { name: 'sort-by', kind: 'text', initial: 'requests', usage: 'requests or bytes' },
       ],
       run: (invocation) => keys(invocation).catch(explain),
     },
     {
       use: 'prefixes [prefix]',
-      short: 'Shows the prefixes whose keys and values take the most space',
-      flags: [
-        {
-          name: 'separator',
-          kind: 'text',
-          initial: '/',
-          usage: 'separator of the levels of a key',
-        },
-        { name: 'depth', kind: 'int', initial: '1', usage: 'levels below the prefix to group by' },
-      ],
+      short: 'Shows the prefixes whose keys and values take the most space, without history',
+      flags: GROUP_FLAGS,
       run: (invocation) => prefixes(invocation).catch(explain),
+    },
+    {
+      use: 'history [prefix]',
+      short: 'Shows the prefixes and keys with the most old revisions',
+      flags: [
+        ...GROUP_FLAGS,
+        { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes or revisions' },
+      ],
+      run: (invocation) => history(invocation).catch(explainNewer),
+    },
+    {
+      use: 'clients',
+      short:
+        'Counts requests, bytes and watchers on each endpoint by address, certificate and user',
+      flags: [
+        CLUSTER_FLAG,
+        { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
+        { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes, requests or watchers' },
+        {
+          name: 'ports',
+          kind: 'bool',
+          initial: 'false',
+          usage: 'show each connection of an address',
+        },
+      ],
+      run: (invocation) => clients(invocation).catch(explainNewer),
     },
     {
       use: 'users',
@@ -56,36 +93,83 @@ export const topCommand: Command = {
 
 async function keys(invocation: Invocation): Promise<void> {
   const prefix = prefixOf(invocation);
+  if (orderOf(invocation, ['requests', 'bytes']) === 'requests') {
+    await count(invocation, hotKeysPrinter, (top, endpoint, options) =>
+      top.hotKeys(endpoint, { ...options, prefix }),
+    );
+  } else {
+    await count(invocation, keyBytesPrinter, (top, endpoint, options) =>
+      top.keyBytes(endpoint, { ...options, prefix }),
+    ).catch(explainNewer);
+  }
+}
+
+async function clients(invocation: Invocation): Promise<void> {
+  if (invocation.args.length > 0) throw badArgs('top clients accepts no arguments');
+  const sortBy = orderOf(invocation, ['bytes', 'requests', 'watchers']);
+  await count(invocation, clientsPrinter, (top, endpoint, options) =>
+    top.clients(endpoint, { ...options, sortBy, byPort: invocation.flags.bool('ports') }),
+  );
+}
+
+/** Counts on all endpoints at the same time. */
+async function count<Response>(
+  invocation: Invocation,
+  printer: Printer<readonly (Response & { readonly endpoint: string })[]>,
+  ask: (top: Top, endpoint: string, options: HotKeysOptions) => Promise<Response>,
+): Promise<void> {
   applyEnvironment(invocation);
   const { flags } = invocation;
   const display = new Display(flags);
   const settings = await clientSettings(invocation);
   const durationMs = Math.ceil(flags.durationMs('duration'));
   const timeoutMs = Math.max(durationMs, 0) + timeoutOf(invocation).timeoutMs;
-  const options = { prefix, durationMs, timeoutMs, limit: flags.int('limit') };
+  const options = { durationMs, timeoutMs, limit: flags.int('limit') };
   const counts = (await endpointsToAsk(invocation, settings)).map((endpoint) =>
     atEndpoint(settings, endpoint, async ({ top }) => ({
       endpoint,
-      ...(await top.hotKeys(endpoint, options)),
+      ...(await ask(top, endpoint, options)),
     })),
   );
-  display.show(hotKeysPrinter, await Promise.all(counts));
+  display.show(printer, await Promise.all(counts));
 }
 
 async function prefixes(invocation: Invocation): Promise<void> {
   const prefix = prefixOf(invocation);
-  const { flags } = invocation;
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const sizes = await client.top.prefixSizes({
-      prefix,
-      separator: flags.text('separator'),
-      depth: flags.int('depth'),
-      limit: flags.int('limit'),
-      // Every value is read, which takes longer than the default allows.
-      ...(flags.changed('command-timeout') ? timeout : {}),
-    });
-    display.show(prefixSizesPrinter, sizes);
+  await withSession(invocation, async ({ client, display }) => {
+    display.show(
+      prefixSizesPrinter,
+      await client.top.prefixSizes({ prefix, ...scanOf(invocation) }),
+    );
   });
+}
+
+async function history(invocation: Invocation): Promise<void> {
+  const prefix = prefixOf(invocation);
+  const sortBy = orderOf(invocation, ['bytes', 'revisions']);
+  await withSession(invocation, async ({ client, display }) => {
+    display.show(
+      historyPrinter,
+      await client.top.history({ prefix, sortBy, ...scanOf(invocation) }),
+    );
+  });
+}
+
+function scanOf(invocation: Invocation): PrefixSizesOptions {
+  const { flags } = invocation;
+  return {
+    separator: flags.text('separator'),
+    depth: flags.int('depth'),
+    limit: flags.int('limit'),
+    // Every value is read, which takes longer than the default allows.
+    ...(flags.changed('command-timeout') ? timeoutOf(invocation) : {}),
+  };
+}
+
+function orderOf<const Order>({ flags }: Invocation, orders: readonly Order[]): Order {
+  const order = orders.find((each) => each === flags.text('sort-by').toLowerCase());
+  if (order === undefined) throw badArgs(`--sort-by must be one of ${orders.join(', ')}`);
+  return order;
 }
 
 async function users(invocation: Invocation): Promise<void> {
@@ -129,7 +213,14 @@ function prefixOf({ args }: Invocation): string {
   return args[0] ?? '';
 }
 
-function explain(error: unknown): never {
+function explain(
+  error: unknown,
+  text = 'top is supported only by members that run etcd-ts',
+): never {
   if (!(error instanceof ClientError) || error.status !== GrpcStatus.unimplemented) throw error;
-  throw new ExitError(Exit.badFeature, 'top is supported only by members that run etcd-ts');
+  throw new ExitError(Exit.badFeature, text);
+}
+
+function explainNewer(error: unknown): never {
+  return explain(error, 'this form of top needs members that run a release of etcd-ts after 0.5.0');
 }

@@ -181,6 +181,33 @@ export interface PrefixSizes {
   readonly revision: number;
 }
 
+export interface HistoryQuery extends SizeQuery {
+  readonly sortBy: 'bytes' | 'revisions';
+}
+
+export interface HistorySum {
+  /** Of the current keys and values. */
+  sizeBytes: number;
+  /** Replaced values and deletions, which a compaction would remove. */
+  revisions: number;
+  historyBytes: number;
+}
+
+export interface HistoryRow extends HistorySum {
+  readonly name: Binary;
+}
+
+export interface HistorySizes extends HistorySum {
+  readonly prefixes: readonly HistoryRow[];
+  readonly keys: readonly HistoryRow[];
+  readonly revision: number;
+}
+
+export interface ClientQuery extends Omit<HotQuery, 'prefix'> {
+  readonly sortBy: 'bytes' | 'requests' | 'watchers';
+  readonly byPort: boolean;
+}
+
 export interface SearchQuery {
   readonly prefix: Binary;
   readonly text: Binary;
@@ -294,5 +321,6 @@ export interface Api {
   role: [{ name: string }, RoleDetails];
   'hot-keys': [HotQuery, HotKeys];
   sizes: [SizeQuery, PrefixSizes];
+  'history-sizes': [HistoryQuery, HistorySizes];
   tenants: [object, TenantUsage];
 }

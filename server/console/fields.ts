@@ -1,6 +1,16 @@
 // Validates the fields of requests from the page and to the Top service.
 
-import type { Binary, HotQuery, Mark, SearchQuery, SizeQuery, Tree, TreePage } from './api.ts';
+import type {
+  Binary,
+  ClientQuery,
+  HistoryQuery,
+  HotQuery,
+  Mark,
+  SearchQuery,
+  SizeQuery,
+  Tree,
+  TreePage,
+} from './api.ts';
 import {
   DEPTH_MAX,
   HOT_DURATION_MS_MAX,
@@ -93,6 +103,25 @@ export function sizeQueryOf(request: unknown): SizeQuery {
     separator: separatorOf(request),
     depth: integer(request, 'depth', 1, DEPTH_MAX),
     limit: integer(request, 'limit', 1, ROWS_MAX),
+  };
+}
+
+function orderOf<Order>(request: unknown, orders: readonly Order[]): Order {
+  const order = orders.find((each) => each === fieldOf(request, 'sortBy'));
+  if (order === undefined) throw new FieldError(`sortBy must be one of ${orders.join(', ')}`);
+  return order;
+}
+
+export function historyQueryOf(request: unknown): HistoryQuery {
+  return { ...sizeQueryOf(request), sortBy: orderOf(request, ['bytes', 'revisions']) };
+}
+
+export function clientQueryOf(request: unknown): ClientQuery {
+  return {
+    durationMs: integer(request, 'durationMs', 1, HOT_DURATION_MS_MAX),
+    limit: integer(request, 'limit', 1, ROWS_MAX),
+    sortBy: orderOf(request, ['bytes', 'requests', 'watchers']),
+    byPort: fieldOf(request, 'byPort') === true,
   };
 }
 

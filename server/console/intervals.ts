@@ -66,6 +66,12 @@ export function contains(intervals: readonly Interval[], key: Binary): boolean {
   return (intervals[firstEndingAfter(intervals, key)]?.begin ?? END) <= key;
 }
 
+/** True if one interval has all keys of a request's range; `rangeEnd` as on the wire. */
+export function covers(intervals: readonly Interval[], key: Binary, rangeEnd: Binary): boolean {
+  const { begin = END, end = END } = intervals[firstEndingAfter(intervals, key)] ?? {};
+  return begin <= key && (rangeEnd === '\0' ? END : rangeEnd) <= end;
+}
+
 function firstEndingAfter(intervals: readonly Interval[], key: Binary): number {
   let low = 0;
   let high = intervals.length;

@@ -1,29 +1,31 @@
-// Counts requests by key. The handlers of the KV service are wrapped during a count and restored
-// afterwards, so requests pay nothing at other times.
+// Counts requests or bytes by key. The handlers of the KV service are wrapped during a count and
+// restored afterwards, so requests pay nothing at other times.
 
-import { EtcdError } from '../../lib/base/errors.ts';
-import { FairShare } from '../../lib/base/fair-share.ts';
-import type { Scheduler } from '../../lib/process/scheduler.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import type { KeyBytesResponse } from '../../lib/proto/gen/top.ts';
+import type { AuditRange, AuditSubject } from '../rpc/audit/audit-event.ts';
 import { ANY_KEY } from '../rpc/audit/operations.ts';
 import { subjectOf } from '../rpc/audit/request-subjects.ts';
-import type { ServiceTable } from '../rpc/grpc/types.ts';
+import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
+import type { GrpcCall, RequestCall, ServiceTable } from '../rpc/grpc/types.ts';
 import { type MethodTraits, traitsOf } from '../rpc/methods.ts';
-import type { Binary, HotKeys, HotQuery, Interval, Traffic } from './api.ts';
+import type { Binary, HotKeys, HotQuery, Traffic } from './api.ts';
+import type { Counts } from './counts.ts';
 import { FrequentKeys } from './frequent-keys.ts';
-import { binaryOf, contains, listed, withPrefix } from './intervals.ts';
-import { HOT_COUNTS_MAX, HOT_TXN_OPS_MAX } from './limits.ts';
+import { HeavyRows } from './heavy-rows.ts';
+import { binaryOf, bytesOf, contains, covers, listed, withPrefix } from './intervals.ts';
+import { HOT_TXN_OPS_MAX } from './limits.ts';
 import type { Viewer } from './viewer.ts';
-import { ownerOfViewer } from './viewer.ts';
 
-type Use = readonly [key: Binary, kind: keyof Traffic];
+type Uses = ReadonlyMap<Binary, keyof Traffic>;
+type Observer = (uses: Uses, call: RequestCall, subject: AuditSubject) => void;
 
 /**
  * A range counts for its first key. A transaction counts each key once, as a write if either branch
  * writes it: the outcome is not known yet.
  */
-function usesOf({ audit, describe }: MethodTraits, message: Uint8Array): Iterable<Use> {
+function usesOf(subject: AuditSubject): Uses {
   const uses = new Map<Binary, keyof Traffic>();
-  const subject = subjectOf(audit, describe, message, HOT_TXN_OPS_MAX);
   for (const { key, kind = subject.kind } of subject.ranges) {
     if (key === ANY_KEY.key || uses.has(binaryOf(key))) continue;
     uses.set(binaryOf(key), kind === 'write' ? 'writes' : 'reads');
@@ -31,39 +33,73 @@ function usesOf({ audit, describe }: MethodTraits, message: Uint8Array): Iterabl
   return uses;
 }
 
+/** Each count covers only its viewer's keys, so that other keys cannot affect its figures. */
 export class KeyTraffic {
   readonly #kv: ServiceTable;
-  readonly #scheduler: Scheduler;
-  /** Each count covers only its viewer's keys, so that other keys cannot affect its figures. */
-  readonly #counts: Map<FrequentKeys, readonly Interval[]> = new Map();
-  readonly #share: FairShare = new FairShare(HOT_COUNTS_MAX);
+  readonly #grpc: Pick<GrpcServer, 'addTap'>;
+  readonly #counts: Counts;
+  readonly #observers: Set<Observer> = new Set();
   readonly #restores: (() => void)[] = [];
 
   /** `kv`: the table that the gRPC server calls. */
-  constructor(kv: ServiceTable, scheduler: Scheduler) {
+  constructor(kv: ServiceTable, grpc: Pick<GrpcServer, 'addTap'>, counts: Counts) {
     this.#kv = kv;
-    this.#scheduler = scheduler;
+    this.#grpc = grpc;
+    this.#counts = counts;
   }
 
   /** Counts for the duration, or until the viewer is gone. Rejects with tooManyRequests. */
   async count(viewer: Viewer, { prefix, durationMs, limit }: HotQuery): Promise<HotKeys> {
-    const { read, signal } = viewer;
-    signal.throwIfAborted();
-    if (!this.#share.take(ownerOfViewer(viewer))) throw new EtcdError('tooManyRequests');
-    if (this.#counts.size === 0) this.#wrapAll();
     const keys = new FrequentKeys();
-    this.#counts.set(keys, withPrefix(read, prefix));
-    await new Promise<void>((done) => {
-      const cancel = this.#scheduler.after(durationMs, done);
-      signal.addEventListener('abort', () => {
-        cancel();
-        done();
-      });
-    });
-    this.#counts.delete(keys);
-    this.#share.release(ownerOfViewer(viewer));
-    if (this.#counts.size === 0) for (const restore of this.#restores.splice(0)) restore();
+    const intervals = withPrefix(viewer.read, prefix);
+    const observer: Observer = (uses) => {
+      for (const [key, kind] of uses) if (contains(intervals, key)) keys.add(listed(key), kind);
+    };
+    await this.#counts.run(viewer, durationMs, () => this.#observe(observer));
     return keys.top(limit);
+  }
+
+  /** Like `count`, by bytes. Those of a transaction are divided evenly among its keys. */
+  async weigh(viewer: Viewer, { prefix, durationMs, limit }: HotQuery): Promise<KeyBytesResponse> {
+    const rows = new HeavyRows({ requests: 0, receivedBytes: 0, sentBytes: 0 }, [
+      'receivedBytes',
+      'sentBytes',
+    ]);
+    const calls = new WeakMap<GrpcCall, { keys: readonly Binary[]; parts: number }>();
+    const add = (call: GrpcCall, field: keyof typeof rows.total, amount: number): void => {
+      const { keys = [], parts = 1 } = calls.get(call) ?? {};
+      for (const key of keys) rows.add(key, field, Math.ceil(amount / parts));
+    };
+    const isReadable = ({ key, rangeEnd = EMPTY_BYTES }: AuditRange): boolean =>
+      covers(viewer.read, binaryOf(key), binaryOf(rangeEnd));
+    const observer: Observer = (uses, call, { ranges }) => {
+      // The size of any other request would tell about keys that the viewer may not read.
+      if (!ranges.every(isReadable)) return;
+      const keys = [...uses.keys()].filter((key) => key.startsWith(prefix)).map(listed);
+      calls.set(call, { keys, parts: uses.size });
+      add(call, 'receivedBytes', call.message.length);
+      add(call, 'requests', uses.size);
+    };
+    await this.#counts.run(viewer, durationMs, () => {
+      const stop = this.#observe(observer);
+      const removeTap = this.#grpc.addTap({ onSent: (call, size) => add(call, 'sentBytes', size) });
+      return () => {
+        stop();
+        removeTap();
+      };
+    });
+    const keys = rows.top(limit).map(({ name, sums }) => ({ key: bytesOf(name), ...sums }));
+    return { keys, ...rows.total };
+  }
+
+  /** Returns the function that removes the observer. */
+  #observe(observer: Observer): () => void {
+    if (this.#observers.size === 0) this.#wrapAll();
+    this.#observers.add(observer);
+    return () => {
+      this.#observers.delete(observer);
+      if (this.#observers.size === 0) for (const restore of this.#restores.splice(0)) restore();
+    };
   }
 
   #wrapAll(): void {
@@ -73,20 +109,16 @@ export class KeyTraffic {
     }
   }
 
-  #wrap(method: { handle(call: { message: Uint8Array }): void }, traits: MethodTraits): void {
+  #wrap(method: { handle(call: RequestCall): void }, { audit, describe }: MethodTraits): void {
     const { handle } = method;
     method.handle = (call) => {
-      for (const use of usesOf(traits, call.message)) this.#add(use);
+      const subject = subjectOf(audit, describe, call.message, HOT_TXN_OPS_MAX);
+      const uses = usesOf(subject);
+      for (const observer of this.#observers) observer(uses, call, subject);
       handle(call);
     };
     this.#restores.push(() => {
       method.handle = handle;
     });
-  }
-
-  #add([key, kind]: Use): void {
-    for (const [keys, intervals] of this.#counts) {
-      if (contains(intervals, key)) keys.add(listed(key), kind);
-    }
   }
 }

@@ -69,3 +69,12 @@ export const EXCERPT_BYTES = 40;
 
 /** Revisions of a key in one response; more are not read at a glance. */
 export const HISTORY_ROWS_MAX = 50;
+
+/** Rows of a count by weight. It finds each row with more than a thousandth of the total. */
+export const HEAVY_ROWS_MAX = 2048;
+
+/** Streams whose watchers are counted in one turn: about a scan's slice. */
+export const STREAMS_PER_TURN = 1000;
+
+/** The revisions of one key that a scan takes from the index at once. */
+export const LISTED_REVISIONS_MAX = 1024;

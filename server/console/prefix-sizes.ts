@@ -41,7 +41,7 @@ export async function measurePrefixes(
 }
 
 /** A key with fewer levels is a group of its own. */
-function groupOf(key: Binary, { prefix, separator, depth }: SizeQuery): Binary {
+export function groupOf(key: Binary, { prefix, separator, depth }: SizeQuery): Binary {
   let end = prefix.length;
   for (let level = 0; level < depth; level++) {
     end = folderEnd(key, separator, end);

@@ -7,6 +7,7 @@ import type { Api, Session } from './api.ts';
 import { readChanges } from './changes.ts';
 import {
   binary,
+  historyQueryOf,
   hotQueryOf,
   integer,
   markOf,
@@ -16,6 +17,7 @@ import {
   treeOf,
   treePageOf,
 } from './fields.ts';
+import { measureHistory } from './history-sizes.ts';
 import { readHistory } from './key-history.ts';
 import type { KeyTraffic } from './key-traffic.ts';
 import { findRow, readOutline, readRows } from './key-tree.ts';
@@ -75,6 +77,7 @@ export function createRoutes(deps: RouteDeps): Routes {
     'lease-times': (_, request) => leaseTimes(deps.leases, texts(request, 'ids', LEASES_MAX)),
     'hot-keys': (viewer, request) => deps.traffic.count(viewer, hotQueryOf(request)),
     sizes: (viewer, request) => measurePrefixes(scanner, viewer, sizeQueryOf(request)),
+    'history-sizes': (viewer, request) => measureHistory(scanner, viewer, historyQueryOf(request)),
     ...createAccountRoutes(deps),
   };
 }

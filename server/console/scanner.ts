@@ -15,11 +15,12 @@ import { ownerOfViewer } from './viewer.ts';
 export interface Scan {
   readonly prefix: Binary;
   readonly from?: Binary;
-  /** The oldest revision that `visit` looks at. */
-  readonly revision: number;
+  /** The oldest revision that `visit` looks at. Without one, a compaction does not end it. */
+  readonly revision?: number;
   /**
    * Called with each key and its index row, including deleted keys. Returns a later key to skip to,
-   * END to stop, or nothing to continue. It must not search the index, which would move the cursor.
+   * the same key to be called again, END to stop, or nothing to continue. It must not search the
+   * index, which would move the cursor.
    */
   readonly visit: (key: Binary, row: number) => Binary | undefined;
 }
@@ -71,7 +72,7 @@ export class Scanner {
   }
 
   /** Returns the key at which to continue. */
-  #slice(from: Binary, end: Binary, { revision, visit }: Scan): Binary {
+  #slice(from: Binary, end: Binary, { revision = this.store.revision, visit }: Scan): Binary {
     if (revision < this.store.compactRevision) throw new EtcdError('compacted');
     if (revision > this.store.revision) throw new EtcdError('futureRev');
     const { index } = this.store;

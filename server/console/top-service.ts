@@ -4,26 +4,36 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import {
+  decodeClientsRequest,
+  decodeHistoryRequest,
   decodeHotKeysRequest,
   decodePrefixSizesRequest,
+  encodeClientsResponse,
+  encodeHistoryResponse,
   encodeHotKeysResponse,
+  encodeKeyBytesResponse,
   encodePrefixSizesResponse,
+  type HistorySize,
 } from '../../lib/proto/gen/top.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { CallAccess } from '../rpc/access.ts';
 import type { ServiceTable, UnaryCall } from '../rpc/grpc/types.ts';
-import { FieldError, hotQueryOf, sizeQueryOf } from './fields.ts';
+import type { HistoryRow } from './api.ts';
+import { type ClientDeps, countClients } from './client-traffic.ts';
+import { Counts } from './counts.ts';
+import { clientQueryOf, FieldError, historyQueryOf, hotQueryOf, sizeQueryOf } from './fields.ts';
+import { measureHistory } from './history-sizes.ts';
 import { binaryOf, bytesOf } from './intervals.ts';
 import { KeyTraffic } from './key-traffic.ts';
 import { measurePrefixes } from './prefix-sizes.ts';
 import { Scanner } from './scanner.ts';
 import { asViewer, type Viewer } from './viewer.ts';
 
-export interface TopDeps {
+export interface TopDeps extends ClientDeps {
   readonly store: MvccStore;
   readonly auth: AuthStore;
-  readonly access: CallAccess;
+  readonly access: CallAccess & ClientDeps['access'];
   readonly kv: ServiceTable;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -34,10 +44,12 @@ export class TopService {
   readonly scanner: Scanner;
   readonly traffic: KeyTraffic;
   readonly #deps: TopDeps;
+  readonly #counts: Counts;
 
   constructor(deps: TopDeps) {
     this.scanner = new Scanner(deps.store, deps.clock, deps.scheduler);
-    this.traffic = new KeyTraffic(deps.kv, deps.scheduler);
+    this.#counts = new Counts(deps.scheduler);
+    this.traffic = new KeyTraffic(deps.kv, deps.grpc, this.#counts);
     this.#deps = deps;
   }
 
@@ -62,6 +74,39 @@ export class TopService {
       const sizes = await measurePrefixes(this.scanner, viewer, query);
       const prefixes = sizes.prefixes.map((row) => ({ ...row, prefix: bytesOf(row.prefix) }));
       return encodePrefixSizesResponse({ ...sizes, prefixes });
+    });
+  }
+
+  keyBytes(call: UnaryCall, message: Uint8Array): Promise<void> {
+    return this.#answer(call, async (viewer) => {
+      const request = decodeHotKeysRequest(message);
+      const query = hotQueryOf({ ...request, prefix: binaryOf(request.prefix) });
+      return encodeKeyBytesResponse(await this.traffic.weigh(viewer, query));
+    });
+  }
+
+  history(call: UnaryCall, message: Uint8Array): Promise<void> {
+    return this.#answer(call, async (viewer) => {
+      const { prefix, separator, ...rest } = decodeHistoryRequest(message);
+      const query = historyQueryOf({
+        ...rest,
+        prefix: binaryOf(prefix),
+        separator: binaryOf(separator),
+      });
+      const { prefixes, keys, ...total } = await measureHistory(this.scanner, viewer, query);
+      const sent = (row: HistoryRow): HistorySize => ({ ...row, name: bytesOf(row.name) });
+      return encodeHistoryResponse({
+        prefixes: prefixes.map(sent),
+        keys: keys.map(sent),
+        ...total,
+      });
+    });
+  }
+
+  clients(call: UnaryCall, message: Uint8Array): Promise<void> {
+    return this.#answer(call, async (viewer) => {
+      const query = clientQueryOf(decodeClientsRequest(message));
+      return encodeClientsResponse(await countClients(this.#deps, this.#counts, viewer, query));
     });
   }
 

@@ -307,6 +307,24 @@ const TABLE: Readonly<Record<MethodPath, MethodTraits>> = {
     proxy: 'none',
     response: 'headerless',
   },
+  '/etcdtspb.Top/KeyBytes': {
+    audit: 'read',
+    schedule: 'idle',
+    proxy: 'none',
+    response: 'headerless',
+  },
+  '/etcdtspb.Top/Clients': {
+    audit: 'read',
+    schedule: 'idle',
+    proxy: 'none',
+    response: 'headerless',
+  },
+  '/etcdtspb.Top/History': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'none',
+    response: 'headerless',
+  },
   '/etcdtspb.Top/PrefixSizes': {
     audit: 'read',
     schedule: 'other',

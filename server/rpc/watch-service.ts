@@ -84,6 +84,7 @@ class WatchCall implements BidiListener, WatchSink {
     this.#sender = sender;
     this.#call = call;
     this.#stream = deps.hub.open(this);
+    call.watches = this.#stream;
     deps.redirects?.addWatch(call, this.#stream);
     call.checkAccess = (identity) => this.#checkWatchers(identity);
     this.#stopProgress = deps.everyProgressInterval(() => this.#stream.progressTick());

@@ -175,8 +175,11 @@ export const VIEW_STEPS: Steps = {
     await whileRepeating(load, async () => {
       await open(page, 'Top');
       await page.getByRole('row', { name: /checkout 0 [\d.]+/ }).waitFor();
+      await press(page, 'Measure');
+      const history = page.getByRole('region', { name: 'History by prefix' });
+      await history.getByRole('row', { name: /checkout [1-9][\d,]* [\d.]+ \w*B/ }).waitFor();
       await audit(page, 'top');
-      await page.getByRole('link', { name: '/app/', exact: true }).click();
+      await history.getByRole('link', { name: '/app/', exact: true }).click();
       await page.getByRole('row', { name: '/app/flags/ 1 21 B' }).waitFor();
       await open(page, 'Metrics');
       match(await top(stage, 'keys', '--duration=2s'), /web" │ +[1-9]\d* │ +0 │/);

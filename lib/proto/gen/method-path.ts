@@ -59,4 +59,7 @@ export type MethodPath =
   | '/etcdtspb.Tenants/Settings'
   | '/etcdtspb.Tenants/Usage'
   | '/etcdtspb.Top/HotKeys'
-  | '/etcdtspb.Top/PrefixSizes';
+  | '/etcdtspb.Top/PrefixSizes'
+  | '/etcdtspb.Top/KeyBytes'
+  | '/etcdtspb.Top/History'
+  | '/etcdtspb.Top/Clients';

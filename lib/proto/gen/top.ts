@@ -6,9 +6,11 @@ import { DecodeError, Reader } from '../reader.ts';
 import {
   sizeBytes,
   sizeInt64,
+  sizeString,
   sizeUint32,
   writeBytes,
   writeInt64,
+  writeString,
   writeUint32,
 } from '../writer.ts';
 
@@ -529,5 +531,853 @@ export function writePrefixSizesResponse(m: PrefixSizesResponse, out: Uint8Array
 export function encodePrefixSizesResponse(m: PrefixSizesResponse): Uint8Array {
   const out = allocateBytes(sizePrefixSizesResponse(m));
   writePrefixSizesResponse(m, out, 0);
+  return out;
+}
+
+export interface KeyBytes {
+  readonly key: Uint8Array;
+  readonly requests: number;
+  readonly receivedBytes: number;
+  readonly sentBytes: number;
+}
+
+export function createKeyBytes(partial: Partial<KeyBytes> = {}): KeyBytes {
+  return {
+    key: partial.key ?? EMPTY_BYTES,
+    requests: partial.requests ?? 0,
+    receivedBytes: partial.receivedBytes ?? 0,
+    sentBytes: partial.sentBytes ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readKeyBytes(r: Reader, end: number): KeyBytes {
+  let key: Uint8Array = EMPTY_BYTES;
+  let requests = 0;
+  let receivedBytes = 0;
+  let sentBytes = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        key = r.view();
+        break;
+      }
+      case 16: {
+        requests = r.int64();
+        break;
+      }
+      case 24: {
+        receivedBytes = r.int64();
+        break;
+      }
+      case 32: {
+        sentBytes = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('KeyBytes: field beyond the end');
+  return { key, requests, receivedBytes, sentBytes };
+}
+
+export function decodeKeyBytes(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): KeyBytes {
+  return readKeyBytes(new Reader(bytes, start, end), end);
+}
+
+export function sizeKeyBytes(m: KeyBytes): number {
+  let size = 0;
+  if (m.key.length > 0) size += 1 + sizeBytes(m.key);
+  if (m.requests !== 0) size += 1 + sizeInt64(m.requests);
+  if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
+  if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  return size;
+}
+
+export function writeKeyBytes(m: KeyBytes, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.key.length > 0) {
+    out[o++] = 10;
+    o = writeBytes(m.key, out, o);
+  }
+  if (m.requests !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.requests, out, o);
+  }
+  if (m.receivedBytes !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.receivedBytes, out, o);
+  }
+  if (m.sentBytes !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.sentBytes, out, o);
+  }
+  return o;
+}
+
+export function encodeKeyBytes(m: KeyBytes): Uint8Array {
+  const out = allocateBytes(sizeKeyBytes(m));
+  writeKeyBytes(m, out, 0);
+  return out;
+}
+
+export interface KeyBytesResponse {
+  readonly keys: readonly KeyBytes[];
+  readonly requests: number;
+  readonly receivedBytes: number;
+  readonly sentBytes: number;
+}
+
+export function createKeyBytesResponse(partial: Partial<KeyBytesResponse> = {}): KeyBytesResponse {
+  return {
+    keys: partial.keys ?? [],
+    requests: partial.requests ?? 0,
+    receivedBytes: partial.receivedBytes ?? 0,
+    sentBytes: partial.sentBytes ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readKeyBytesResponse(r: Reader, end: number): KeyBytesResponse {
+  const keys: KeyBytes[] = [];
+  let requests = 0;
+  let receivedBytes = 0;
+  let sentBytes = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        keys.push(readKeyBytes(r, r.open()));
+        r.depth--;
+        break;
+      }
+      case 16: {
+        requests = r.int64();
+        break;
+      }
+      case 24: {
+        receivedBytes = r.int64();
+        break;
+      }
+      case 32: {
+        sentBytes = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('KeyBytesResponse: field beyond the end');
+  return { keys, requests, receivedBytes, sentBytes };
+}
+
+export function decodeKeyBytesResponse(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): KeyBytesResponse {
+  return readKeyBytesResponse(new Reader(bytes, start, end), end);
+}
+
+export function sizeKeyBytesResponse(m: KeyBytesResponse): number {
+  let size = 0;
+  for (const item of m.keys) {
+    const inner = sizeKeyBytes(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
+  if (m.requests !== 0) size += 1 + sizeInt64(m.requests);
+  if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
+  if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  return size;
+}
+
+export function writeKeyBytesResponse(m: KeyBytesResponse, out: Uint8Array, offset: number): number {
+  let o = offset;
+  for (const item of m.keys) {
+    out[o++] = 10;
+    o = writeUint32(sizeKeyBytes(item), out, o);
+    o = writeKeyBytes(item, out, o);
+  }
+  if (m.requests !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.requests, out, o);
+  }
+  if (m.receivedBytes !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.receivedBytes, out, o);
+  }
+  if (m.sentBytes !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.sentBytes, out, o);
+  }
+  return o;
+}
+
+export function encodeKeyBytesResponse(m: KeyBytesResponse): Uint8Array {
+  const out = allocateBytes(sizeKeyBytesResponse(m));
+  writeKeyBytesResponse(m, out, 0);
+  return out;
+}
+
+export interface HistoryRequest {
+  readonly prefix: Uint8Array;
+  readonly separator: Uint8Array;
+  readonly depth: number;
+  readonly limit: number;
+  readonly sortBy: string;
+}
+
+export function createHistoryRequest(partial: Partial<HistoryRequest> = {}): HistoryRequest {
+  return {
+    prefix: partial.prefix ?? EMPTY_BYTES,
+    separator: partial.separator ?? EMPTY_BYTES,
+    depth: partial.depth ?? 0,
+    limit: partial.limit ?? 0,
+    sortBy: partial.sortBy ?? '',
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readHistoryRequest(r: Reader, end: number): HistoryRequest {
+  let prefix: Uint8Array = EMPTY_BYTES;
+  let separator: Uint8Array = EMPTY_BYTES;
+  let depth = 0;
+  let limit = 0;
+  let sortBy = '';
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        prefix = r.view();
+        break;
+      }
+      case 18: {
+        separator = r.view();
+        break;
+      }
+      case 24: {
+        depth = r.int64();
+        break;
+      }
+      case 32: {
+        limit = r.int64();
+        break;
+      }
+      case 42: {
+        sortBy = r.string();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('HistoryRequest: field beyond the end');
+  return { prefix, separator, depth, limit, sortBy };
+}
+
+export function decodeHistoryRequest(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): HistoryRequest {
+  return readHistoryRequest(new Reader(bytes, start, end), end);
+}
+
+export function sizeHistoryRequest(m: HistoryRequest): number {
+  let size = 0;
+  if (m.prefix.length > 0) size += 1 + sizeBytes(m.prefix);
+  if (m.separator.length > 0) size += 1 + sizeBytes(m.separator);
+  if (m.depth !== 0) size += 1 + sizeInt64(m.depth);
+  if (m.limit !== 0) size += 1 + sizeInt64(m.limit);
+  if (m.sortBy !== '') size += 1 + sizeString(m.sortBy);
+  return size;
+}
+
+export function writeHistoryRequest(m: HistoryRequest, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.prefix.length > 0) {
+    out[o++] = 10;
+    o = writeBytes(m.prefix, out, o);
+  }
+  if (m.separator.length > 0) {
+    out[o++] = 18;
+    o = writeBytes(m.separator, out, o);
+  }
+  if (m.depth !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.depth, out, o);
+  }
+  if (m.limit !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.limit, out, o);
+  }
+  if (m.sortBy !== '') {
+    out[o++] = 42;
+    o = writeString(m.sortBy, out, o);
+  }
+  return o;
+}
+
+export function encodeHistoryRequest(m: HistoryRequest): Uint8Array {
+  const out = allocateBytes(sizeHistoryRequest(m));
+  writeHistoryRequest(m, out, 0);
+  return out;
+}
+
+export interface HistorySize {
+  readonly name: Uint8Array;
+  readonly sizeBytes: number;
+  readonly revisions: number;
+  readonly historyBytes: number;
+}
+
+export function createHistorySize(partial: Partial<HistorySize> = {}): HistorySize {
+  return {
+    name: partial.name ?? EMPTY_BYTES,
+    sizeBytes: partial.sizeBytes ?? 0,
+    revisions: partial.revisions ?? 0,
+    historyBytes: partial.historyBytes ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readHistorySize(r: Reader, end: number): HistorySize {
+  let name: Uint8Array = EMPTY_BYTES;
+  let sizeBytes = 0;
+  let revisions = 0;
+  let historyBytes = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        name = r.view();
+        break;
+      }
+      case 16: {
+        sizeBytes = r.int64();
+        break;
+      }
+      case 24: {
+        revisions = r.int64();
+        break;
+      }
+      case 32: {
+        historyBytes = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('HistorySize: field beyond the end');
+  return { name, sizeBytes, revisions, historyBytes };
+}
+
+export function decodeHistorySize(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): HistorySize {
+  return readHistorySize(new Reader(bytes, start, end), end);
+}
+
+export function sizeHistorySize(m: HistorySize): number {
+  let size = 0;
+  if (m.name.length > 0) size += 1 + sizeBytes(m.name);
+  if (m.sizeBytes !== 0) size += 1 + sizeInt64(m.sizeBytes);
+  if (m.revisions !== 0) size += 1 + sizeInt64(m.revisions);
+  if (m.historyBytes !== 0) size += 1 + sizeInt64(m.historyBytes);
+  return size;
+}
+
+export function writeHistorySize(m: HistorySize, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.name.length > 0) {
+    out[o++] = 10;
+    o = writeBytes(m.name, out, o);
+  }
+  if (m.sizeBytes !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.sizeBytes, out, o);
+  }
+  if (m.revisions !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.revisions, out, o);
+  }
+  if (m.historyBytes !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.historyBytes, out, o);
+  }
+  return o;
+}
+
+export function encodeHistorySize(m: HistorySize): Uint8Array {
+  const out = allocateBytes(sizeHistorySize(m));
+  writeHistorySize(m, out, 0);
+  return out;
+}
+
+export interface HistoryResponse {
+  readonly prefixes: readonly HistorySize[];
+  readonly keys: readonly HistorySize[];
+  readonly sizeBytes: number;
+  readonly revisions: number;
+  readonly historyBytes: number;
+  readonly revision: number;
+}
+
+export function createHistoryResponse(partial: Partial<HistoryResponse> = {}): HistoryResponse {
+  return {
+    prefixes: partial.prefixes ?? [],
+    keys: partial.keys ?? [],
+    sizeBytes: partial.sizeBytes ?? 0,
+    revisions: partial.revisions ?? 0,
+    historyBytes: partial.historyBytes ?? 0,
+    revision: partial.revision ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readHistoryResponse(r: Reader, end: number): HistoryResponse {
+  const prefixes: HistorySize[] = [];
+  const keys: HistorySize[] = [];
+  let sizeBytes = 0;
+  let revisions = 0;
+  let historyBytes = 0;
+  let revision = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        prefixes.push(readHistorySize(r, r.open()));
+        r.depth--;
+        break;
+      }
+      case 18: {
+        keys.push(readHistorySize(r, r.open()));
+        r.depth--;
+        break;
+      }
+      case 24: {
+        sizeBytes = r.int64();
+        break;
+      }
+      case 32: {
+        revisions = r.int64();
+        break;
+      }
+      case 40: {
+        historyBytes = r.int64();
+        break;
+      }
+      case 48: {
+        revision = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('HistoryResponse: field beyond the end');
+  return { prefixes, keys, sizeBytes, revisions, historyBytes, revision };
+}
+
+export function decodeHistoryResponse(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): HistoryResponse {
+  return readHistoryResponse(new Reader(bytes, start, end), end);
+}
+
+export function sizeHistoryResponse(m: HistoryResponse): number {
+  let size = 0;
+  for (const item of m.prefixes) {
+    const inner = sizeHistorySize(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
+  for (const item of m.keys) {
+    const inner = sizeHistorySize(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
+  if (m.sizeBytes !== 0) size += 1 + sizeInt64(m.sizeBytes);
+  if (m.revisions !== 0) size += 1 + sizeInt64(m.revisions);
+  if (m.historyBytes !== 0) size += 1 + sizeInt64(m.historyBytes);
+  if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  return size;
+}
+
+export function writeHistoryResponse(m: HistoryResponse, out: Uint8Array, offset: number): number {
+  let o = offset;
+  for (const item of m.prefixes) {
+    out[o++] = 10;
+    o = writeUint32(sizeHistorySize(item), out, o);
+    o = writeHistorySize(item, out, o);
+  }
+  for (const item of m.keys) {
+    out[o++] = 18;
+    o = writeUint32(sizeHistorySize(item), out, o);
+    o = writeHistorySize(item, out, o);
+  }
+  if (m.sizeBytes !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.sizeBytes, out, o);
+  }
+  if (m.revisions !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.revisions, out, o);
+  }
+  if (m.historyBytes !== 0) {
+    out[o++] = 40;
+    o = writeInt64(m.historyBytes, out, o);
+  }
+  if (m.revision !== 0) {
+    out[o++] = 48;
+    o = writeInt64(m.revision, out, o);
+  }
+  return o;
+}
+
+export function encodeHistoryResponse(m: HistoryResponse): Uint8Array {
+  const out = allocateBytes(sizeHistoryResponse(m));
+  writeHistoryResponse(m, out, 0);
+  return out;
+}
+
+export interface ClientsRequest {
+  readonly durationMs: number;
+  readonly limit: number;
+  readonly sortBy: string;
+  readonly byPort: boolean;
+}
+
+export function createClientsRequest(partial: Partial<ClientsRequest> = {}): ClientsRequest {
+  return {
+    durationMs: partial.durationMs ?? 0,
+    limit: partial.limit ?? 0,
+    sortBy: partial.sortBy ?? '',
+    byPort: partial.byPort ?? false,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readClientsRequest(r: Reader, end: number): ClientsRequest {
+  let durationMs = 0;
+  let limit = 0;
+  let sortBy = '';
+  let byPort = false;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8: {
+        durationMs = r.int64();
+        break;
+      }
+      case 16: {
+        limit = r.int64();
+        break;
+      }
+      case 26: {
+        sortBy = r.string();
+        break;
+      }
+      case 32: {
+        byPort = r.bool();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('ClientsRequest: field beyond the end');
+  return { durationMs, limit, sortBy, byPort };
+}
+
+export function decodeClientsRequest(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): ClientsRequest {
+  return readClientsRequest(new Reader(bytes, start, end), end);
+}
+
+export function sizeClientsRequest(m: ClientsRequest): number {
+  let size = 0;
+  if (m.durationMs !== 0) size += 1 + sizeInt64(m.durationMs);
+  if (m.limit !== 0) size += 1 + sizeInt64(m.limit);
+  if (m.sortBy !== '') size += 1 + sizeString(m.sortBy);
+  if (m.byPort) size += 1 + 1;
+  return size;
+}
+
+export function writeClientsRequest(m: ClientsRequest, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.durationMs !== 0) {
+    out[o++] = 8;
+    o = writeInt64(m.durationMs, out, o);
+  }
+  if (m.limit !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.limit, out, o);
+  }
+  if (m.sortBy !== '') {
+    out[o++] = 26;
+    o = writeString(m.sortBy, out, o);
+  }
+  if (m.byPort) {
+    out[o++] = 32;
+    out[o++] = m.byPort ? 1 : 0;
+  }
+  return o;
+}
+
+export function encodeClientsRequest(m: ClientsRequest): Uint8Array {
+  const out = allocateBytes(sizeClientsRequest(m));
+  writeClientsRequest(m, out, 0);
+  return out;
+}
+
+export interface ClientLoad {
+  readonly address: string;
+  readonly certificate: string;
+  readonly user: string;
+  readonly requests: number;
+  readonly receivedBytes: number;
+  readonly sentBytes: number;
+  readonly watchers: number;
+}
+
+export function createClientLoad(partial: Partial<ClientLoad> = {}): ClientLoad {
+  return {
+    address: partial.address ?? '',
+    certificate: partial.certificate ?? '',
+    user: partial.user ?? '',
+    requests: partial.requests ?? 0,
+    receivedBytes: partial.receivedBytes ?? 0,
+    sentBytes: partial.sentBytes ?? 0,
+    watchers: partial.watchers ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readClientLoad(r: Reader, end: number): ClientLoad {
+  let address = '';
+  let certificate = '';
+  let user = '';
+  let requests = 0;
+  let receivedBytes = 0;
+  let sentBytes = 0;
+  let watchers = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        address = r.string();
+        break;
+      }
+      case 18: {
+        certificate = r.string();
+        break;
+      }
+      case 26: {
+        user = r.string();
+        break;
+      }
+      case 32: {
+        requests = r.int64();
+        break;
+      }
+      case 40: {
+        receivedBytes = r.int64();
+        break;
+      }
+      case 48: {
+        sentBytes = r.int64();
+        break;
+      }
+      case 56: {
+        watchers = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('ClientLoad: field beyond the end');
+  return { address, certificate, user, requests, receivedBytes, sentBytes, watchers };
+}
+
+export function decodeClientLoad(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): ClientLoad {
+  return readClientLoad(new Reader(bytes, start, end), end);
+}
+
+export function sizeClientLoad(m: ClientLoad): number {
+  let size = 0;
+  if (m.address !== '') size += 1 + sizeString(m.address);
+  if (m.certificate !== '') size += 1 + sizeString(m.certificate);
+  if (m.user !== '') size += 1 + sizeString(m.user);
+  if (m.requests !== 0) size += 1 + sizeInt64(m.requests);
+  if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
+  if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
+  return size;
+}
+
+export function writeClientLoad(m: ClientLoad, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.address !== '') {
+    out[o++] = 10;
+    o = writeString(m.address, out, o);
+  }
+  if (m.certificate !== '') {
+    out[o++] = 18;
+    o = writeString(m.certificate, out, o);
+  }
+  if (m.user !== '') {
+    out[o++] = 26;
+    o = writeString(m.user, out, o);
+  }
+  if (m.requests !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.requests, out, o);
+  }
+  if (m.receivedBytes !== 0) {
+    out[o++] = 40;
+    o = writeInt64(m.receivedBytes, out, o);
+  }
+  if (m.sentBytes !== 0) {
+    out[o++] = 48;
+    o = writeInt64(m.sentBytes, out, o);
+  }
+  if (m.watchers !== 0) {
+    out[o++] = 56;
+    o = writeInt64(m.watchers, out, o);
+  }
+  return o;
+}
+
+export function encodeClientLoad(m: ClientLoad): Uint8Array {
+  const out = allocateBytes(sizeClientLoad(m));
+  writeClientLoad(m, out, 0);
+  return out;
+}
+
+export interface ClientsResponse {
+  readonly clients: readonly ClientLoad[];
+  readonly requests: number;
+  readonly receivedBytes: number;
+  readonly sentBytes: number;
+  readonly watchers: number;
+}
+
+export function createClientsResponse(partial: Partial<ClientsResponse> = {}): ClientsResponse {
+  return {
+    clients: partial.clients ?? [],
+    requests: partial.requests ?? 0,
+    receivedBytes: partial.receivedBytes ?? 0,
+    sentBytes: partial.sentBytes ?? 0,
+    watchers: partial.watchers ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readClientsResponse(r: Reader, end: number): ClientsResponse {
+  const clients: ClientLoad[] = [];
+  let requests = 0;
+  let receivedBytes = 0;
+  let sentBytes = 0;
+  let watchers = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        clients.push(readClientLoad(r, r.open()));
+        r.depth--;
+        break;
+      }
+      case 16: {
+        requests = r.int64();
+        break;
+      }
+      case 24: {
+        receivedBytes = r.int64();
+        break;
+      }
+      case 32: {
+        sentBytes = r.int64();
+        break;
+      }
+      case 40: {
+        watchers = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('ClientsResponse: field beyond the end');
+  return { clients, requests, receivedBytes, sentBytes, watchers };
+}
+
+export function decodeClientsResponse(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): ClientsResponse {
+  return readClientsResponse(new Reader(bytes, start, end), end);
+}
+
+export function sizeClientsResponse(m: ClientsResponse): number {
+  let size = 0;
+  for (const item of m.clients) {
+    const inner = sizeClientLoad(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
+  if (m.requests !== 0) size += 1 + sizeInt64(m.requests);
+  if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
+  if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
+  return size;
+}
+
+export function writeClientsResponse(m: ClientsResponse, out: Uint8Array, offset: number): number {
+  let o = offset;
+  for (const item of m.clients) {
+    out[o++] = 10;
+    o = writeUint32(sizeClientLoad(item), out, o);
+    o = writeClientLoad(item, out, o);
+  }
+  if (m.requests !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.requests, out, o);
+  }
+  if (m.receivedBytes !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.receivedBytes, out, o);
+  }
+  if (m.sentBytes !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.sentBytes, out, o);
+  }
+  if (m.watchers !== 0) {
+    out[o++] = 40;
+    o = writeInt64(m.watchers, out, o);
+  }
+  return o;
+}
+
+export function encodeClientsResponse(m: ClientsResponse): Uint8Array {
+  const out = allocateBytes(sizeClientsResponse(m));
+  writeClientsResponse(m, out, 0);
   return out;
 }

@@ -15,7 +15,9 @@ export function createLazyTop(deps: TopDeps): LazyTop {
     service ??= import('../../console/top-service.ts').then((top) => new top.TopService(deps));
     return service;
   };
-  const method = (name: 'hotKeys' | 'prefixSizes'): UnaryMethod => ({
+  const method = (
+    name: 'hotKeys' | 'prefixSizes' | 'keyBytes' | 'history' | 'clients',
+  ): UnaryMethod => ({
     kind: 'unary',
     handle: (call) => {
       const message = copyBytes(call.message);
@@ -27,6 +29,9 @@ export function createLazyTop(deps: TopDeps): LazyTop {
   const table = {
     '/etcdtspb.Top/HotKeys': method('hotKeys'),
     '/etcdtspb.Top/PrefixSizes': method('prefixSizes'),
+    '/etcdtspb.Top/KeyBytes': method('keyBytes'),
+    '/etcdtspb.Top/History': method('history'),
+    '/etcdtspb.Top/Clients': method('clients'),
   };
   return { table, load };
 }

@@ -144,7 +144,7 @@ export function createServices(
     register(table);
   const tenants = { settings: node.applier.tenants, reports: tenancy.reports, unsupportedMembers };
   register(createTenantService({ ...shared, ...time, ...tenants }));
-  const top = createLazyTop({ ...time, store, access, kv, auth: member.auth });
+  const top = createLazyTop({ ...time, store, access, kv, grpc, auth: member.auth });
   register(top.table);
   grpc.register(createHealthService(health));
   reportOutages(member.disk, health, grpc);

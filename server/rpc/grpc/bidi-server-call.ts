@@ -12,6 +12,7 @@ import type { BidiCall, BidiListener, BidiMethod, CancelListener, MessageGate } 
 export class BidiServerCall extends ServerCall implements BidiCall {
   override readonly kind = 'bidi' as const;
   gate: MessageGate | undefined = undefined;
+  watches: BidiCall['watches'] = undefined;
   #listener: BidiListener | undefined = undefined;
   #paused = false;
   #delivering = false;

@@ -35,6 +35,7 @@ import {
   type FinishObserver,
   type GrpcPeer,
   type Interceptor,
+  type MessageTap,
   type ServiceTable,
   UNKNOWN_STATS,
   type UnaryCall,
@@ -71,6 +72,7 @@ export class GrpcServer implements SessionServer {
   readonly wheel: DeadlineWheel;
   readonly compressed: DecompressQueue = new DecompressQueue();
   readonly bytes: ByteMetrics;
+  taps: readonly MessageTap[] = [];
   readonly messageBytesMax: number;
   readonly memory: ClientMemory;
   readonly feeds: MessageFeeds;
@@ -143,6 +145,21 @@ export class GrpcServer implements SessionServer {
   /** While this is false, `tick` need only be called every SHARED_TICK_MS. */
   get isAwaitingTicks(): boolean {
     return !this.wheel.isEmpty;
+  }
+
+  /** The open streaming calls. They may come and go during the iteration. */
+  *streams(): Iterable<AnyCall> {
+    for (const { streams } of [this.local, ...this.#sessions]) {
+      for (const call of streams) yield call.asCall();
+    }
+  }
+
+  /** Returns the function that removes the tap. */
+  addTap(tap: MessageTap): () => void {
+    this.taps = [...this.taps, tap];
+    return () => {
+      this.taps = this.taps.filter((other) => other !== tap);
+    };
   }
 
   /** Registers methods. Call before the first connection, once per path. */

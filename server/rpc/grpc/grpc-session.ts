@@ -35,7 +35,7 @@ export class GrpcSession implements CallHost {
   readonly #connection: SessionConnection;
   readonly #keepalive: Keepalive | undefined;
   /** Open streaming calls, which shutdown must end. */
-  readonly #streams: Set<ServerCall> = new Set();
+  readonly streams: Set<ServerCall> = new Set();
   #unaryCount = 0;
   #lastHead: RequestHead | undefined = undefined;
   #lastJudged: JudgedHead | undefined = undefined;
@@ -61,7 +61,7 @@ export class GrpcSession implements CallHost {
 
   /** gRPC calls not answered yet. */
   get callCount(): number {
-    return this.#unaryCount + this.#streams.size;
+    return this.#unaryCount + this.streams.size;
   }
 
   /** Called before received data is processed. */
@@ -77,7 +77,7 @@ export class GrpcSession implements CallHost {
 
   /** Ends the calls that would never end by themselves. */
   stopStreams(status: GrpcStatusCode, message: string): void {
-    for (const call of [...this.#streams]) call.stop(status, message);
+    for (const call of [...this.streams]) call.stop(status, message);
   }
 
   /** Once a second. */
@@ -110,7 +110,7 @@ export class GrpcSession implements CallHost {
 
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void {
     if (call.kind === 'unary') this.#unaryCount--;
-    else this.#streams.delete(call);
+    else this.streams.delete(call);
     this.server.onCallFinished(call.asCall(), entry, status);
   }
 
@@ -126,10 +126,10 @@ export class GrpcSession implements CallHost {
       this.#unaryCount++;
     } else if (start.entry.method.kind === 'serverStream') {
       call = new ServerStreamServerCall(this, stream, head, start);
-      this.#streams.add(call);
+      this.streams.add(call);
     } else {
       const bidi = new BidiServerCall(this, stream, head, start);
-      this.#streams.add(bidi);
+      this.streams.add(bidi);
       bidi.start();
       call = bidi;
     }

@@ -17,7 +17,7 @@ import type { KeepaliveOptions } from './keepalive.ts';
 import type { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
-import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
+import type { AnyCall, GrpcCall, GrpcPeer, MessageTap } from './types.ts';
 
 /** Charges a call's unfinished request to its caller. */
 export type UploadOpener = (call: GrpcCall, refuse: () => void) => Upload;
@@ -54,6 +54,7 @@ export interface SessionServer {
   readonly wheel: DeadlineWheel;
   readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
+  readonly taps: readonly MessageTap[];
   readonly messageBytesMax: number;
   readonly memory: ClientMemory;
   readonly feeds: MessageFeeds;

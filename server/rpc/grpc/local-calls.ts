@@ -12,7 +12,7 @@ import type { LocalCaller, LocalRequest } from './types.ts';
 export class LocalCalls implements LocalCallKeeper {
   readonly #server: SessionServer;
   /** Open streaming calls, which shutdown must end. */
-  readonly #streams: Set<ServerCall> = new Set();
+  readonly streams: Set<ServerCall> = new Set();
   #unaryCount = 0;
 
   constructor(server: SessionServer) {
@@ -21,7 +21,7 @@ export class LocalCalls implements LocalCallKeeper {
 
   /** Calls not answered yet. */
   get count(): number {
-    return this.#unaryCount + this.#streams.size;
+    return this.#unaryCount + this.streams.size;
   }
 
   /**
@@ -53,16 +53,16 @@ export class LocalCalls implements LocalCallKeeper {
   }
 
   stopStreams(status: GrpcStatusCode, message: string): void {
-    for (const call of [...this.#streams]) call.stop(status, message);
+    for (const call of [...this.streams]) call.stop(status, message);
   }
 
   onLocalFinished(call: ServerCall): void {
     if (call.kind === 'unary') this.#unaryCount--;
-    else this.#streams.delete(call);
+    else this.streams.delete(call);
   }
 
   #addStream(call: ServerCall): ServerCall {
-    this.#streams.add(call);
+    this.streams.add(call);
     return call;
   }
 }

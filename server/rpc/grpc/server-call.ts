@@ -257,6 +257,8 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected countReceived(sizeBytes: number): void {
     this.entry.metrics.received.inc();
     this.server.bytes.received.add(sizeBytes);
+    const { taps } = this.server;
+    for (let i = 0; i < taps.length; i++) taps[i]?.onReceived?.(this, sizeBytes);
   }
 
   protected countSent(sizeBytes: number): void {
@@ -264,6 +266,8 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     if (this.#reserved !== undefined && this.#reserved.sizeBytes > 0) this.#reserved.resize(0);
     this.entry.metrics.sent.inc();
     this.server.bytes.sent.add(sizeBytes);
+    const { taps } = this.server;
+    for (let i = 0; i < taps.length; i++) taps[i]?.onSent(this, sizeBytes);
     this.account?.onSent(sizeBytes, this.kind !== 'bidi');
   }
 

@@ -69,6 +69,12 @@ export interface CallRecord {
   onEnd(status: GrpcStatusCode): void;
 }
 
+/** Sees the size of every message, while `etcdctl top` counts. */
+export interface MessageTap {
+  onReceived?(call: GrpcCall, sizeBytes: number): void;
+  onSent(call: GrpcCall, sizeBytes: number): void;
+}
+
 /** The members common to all kinds of call. */
 export interface GrpcCall {
   /** "/etcdserverpb.KV/Put". */
@@ -242,6 +248,8 @@ export interface MessageGate {
 export interface BidiCall extends SendingCall {
   readonly kind: 'bidi';
   gate?: MessageGate | undefined;
+  /** Set by the Watch service. */
+  watches?: { readonly watcherCount: number } | undefined;
   /**
    * No onMessage and no onHalfClose until `resume`; what arrives meanwhile stays within the
    * stream's receive window, so the peer is slowed down and memory is bounded.

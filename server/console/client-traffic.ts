@@ -1,0 +1,64 @@
+// Counts requests, bytes and watchers by client. Nothing is kept per client between counts.
+
+import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
+import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
+import type { GrpcCall } from '../rpc/grpc/types.ts';
+import type { ClientQuery } from './api.ts';
+import type { Counts } from './counts.ts';
+import { HeavyRows } from './heavy-rows.ts';
+import { LISTED_KEY_BYTES_MAX, STREAMS_PER_TURN } from './limits.ts';
+import type { Viewer } from './viewer.ts';
+
+export interface ClientDeps {
+  readonly grpc: Pick<GrpcServer, 'addTap' | 'streams'>;
+  readonly access: { nameOf(call: GrpcCall): string };
+  readonly scheduler: Scheduler;
+}
+
+const ZERO = { requests: 0, receivedBytes: 0, sentBytes: 0, watchers: 0 };
+
+/** A viewer without the root role sees only its own user's calls, also in the totals. */
+export async function countClients(
+  { grpc, access, scheduler }: ClientDeps,
+  counts: Counts,
+  viewer: Viewer,
+  { durationMs, limit, sortBy, byPort }: ClientQuery,
+): Promise<ClientsResponse> {
+  const rows = new HeavyRows(ZERO, sortBy === 'bytes' ? ['receivedBytes', 'sentBytes'] : [sortBy]);
+  const add = (call: GrpcCall, field: keyof typeof ZERO, amount: number): void => {
+    const user = call.account?.user ?? access.nameOf(call);
+    if (!viewer.isAdmin && user !== viewer.user) return;
+    const { remoteAddress, commonName } = call.peer;
+    const address = byPort ? remoteAddress : remoteAddress.replace(/:\d+$/, '');
+    const name = JSON.stringify([address, clipped(commonName), clipped(user)]);
+    rows.add(name, field, amount);
+    if (field === 'receivedBytes') rows.add(name, 'requests', 1);
+  };
+  await counts.run(viewer, durationMs, () => {
+    const removeTap = grpc.addTap({
+      onReceived: (call, sizeBytes) => add(call, 'receivedBytes', sizeBytes),
+      onSent: (call, sizeBytes) => add(call, 'sentBytes', sizeBytes),
+    });
+    return async () => {
+      removeTap();
+      let seen = 0;
+      for (const call of grpc.streams()) {
+        const count = call.kind === 'bidi' ? (call.watches?.watcherCount ?? 0) : 0;
+        if (count > 0) add(call, 'watchers', count);
+        if (++seen % STREAMS_PER_TURN === 0)
+          await new Promise<void>((done) => scheduler.soon(done));
+        viewer.signal.throwIfAborted();
+      }
+    };
+  });
+  const clients = rows.top(limit).map(({ name, sums }) => {
+    const [address, certificate, user]: [string, string, string] = JSON.parse(name);
+    return { address, certificate, user, ...sums };
+  });
+  return { clients, ...rows.total };
+}
+
+function clipped(name: string): string {
+  return name.slice(0, LISTED_KEY_BYTES_MAX);
+}
