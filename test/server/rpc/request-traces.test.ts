@@ -1,0 +1,37 @@
+// A trace divides a request's time among its phases, and slow requests cannot flood the log.
+import { expect, it } from 'vitest';
+import { EntryTimes } from '../../../server/node/entry-times.ts';
+import { RequestTraces } from '../../../server/rpc/request-traces.ts';
+
+function setUp() {
+  const clock = { nowMs: 0, monotonicMs: () => clock.nowMs, wallMs: () => 0 };
+  const entries = new EntryTimes();
+  const lines: object[] = [];
+  const traces = new RequestTraces(100, entries, clock, { info: (_, line) => lines.push(line) });
+  const subject = () => ({ operation: 'put', detail: { key: 'k' } });
+  const trace = (times: object, endMs: number) =>
+    traces.trace({ startedMs: 0, peer: {}, content: { times, subject } }, endMs);
+  return { clock, entries, lines, trace };
+}
+
+it('counts the waits for the event loop and for earlier entries as queue', () => {
+  const { clock, entries, lines, trace } = setUp();
+  const append = (_entries, _state, _mustSync, done) => {
+    clock.nowMs += 220;
+    entries.diskMs += 200;
+    done();
+  };
+  entries.timed({ append }, clock).append([{ index: 7 }], undefined, true, () => undefined, false);
+  entries.onQueued([{ index: 7 }], 300);
+  trace({ askedMs: 10, applyMs: 305, appliedMs: 345, entryIndex: 7 }, 350);
+  const phases = { queue: 35, agreement: 70, disk: 200, apply: 40, response: 5 };
+  const steps = Object.entries(phases).map(([name, ms]) => `'${name}'  (duration: ${ms}ms)`);
+  expect(lines).toMatchObject([{ detail: '{key:k; }', duration: '350ms', steps, longest: 'disk' }]);
+});
+
+it('logs one trace a second for each longest phase', () => {
+  const { lines, trace } = setUp();
+  for (let endMs = 200; endMs <= 1200; endMs++) trace({ applyMs: endMs }, endMs);
+  trace({ applyMs: 1 }, 1200);
+  expect(lines).toMatchObject([{ skipped: 0 }, { skipped: 999 }, { longest: 'apply' }]);
+});
