@@ -131,7 +131,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdDatabaseNearlyFull',
-    expr: 'etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.9',
+    expr: 'etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.9',
     for: '10m',
     severity: 'warning',
     summary: 'The database is about to reach its quota.',
@@ -140,7 +140,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdManyOpenFiles',
-    expr: `process_open_fds / process_max_fds > 0.8 and on (${TARGET}) etcd_server_has_leader`,
+    expr: `process_open_fds / (process_max_fds > 0) > 0.8 and on (${TARGET}) etcd_server_has_leader`,
     for: '10m',
     severity: 'warning',
     summary: 'An etcd member is running out of file descriptors.',

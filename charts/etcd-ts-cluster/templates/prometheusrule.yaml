@@ -138,7 +138,7 @@ spec:
             runbook_url: https://github.com/etcd-ts/etcd-ts/blob/main/docs/alerts.md#etcdproposalsfail
         - alert: EtcdDatabaseNearlyFull
           expr: |
-            etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.9{{ with .Values.metrics.alerts.selector }} and on (job, instance, namespace, pod) up{ {{- trim . -}} }{{ end }}
+            etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.9{{ with .Values.metrics.alerts.selector }} and on (job, instance, namespace, pod) up{ {{- trim . -}} }{{ end }}
           for: 10m
           labels:
             severity: warning
@@ -148,7 +148,7 @@ spec:
             runbook_url: https://github.com/etcd-ts/etcd-ts/blob/main/docs/alerts.md#etcddatabasenearlyfull
         - alert: EtcdManyOpenFiles
           expr: |
-            process_open_fds / process_max_fds > 0.8 and on (job, instance, namespace, pod) etcd_server_has_leader{{ with .Values.metrics.alerts.selector }} and on (job, instance, namespace, pod) up{ {{- trim . -}} }{{ end }}
+            process_open_fds / (process_max_fds > 0) > 0.8 and on (job, instance, namespace, pod) etcd_server_has_leader{{ with .Values.metrics.alerts.selector }} and on (job, instance, namespace, pod) up{ {{- trim . -}} }{{ end }}
           for: 10m
           labels:
             severity: warning
