@@ -7,20 +7,42 @@ import { join } from 'node:path';
 import { EtcdClient } from '../../client/client.ts';
 import { MetricRegistry } from '../../lib/base/metrics.ts';
 import { createArchiveMetrics } from '../../server/archive/metrics.ts';
+import { TransportMetrics } from '../../server/cluster/transport/transport-metrics.ts';
 import { startServer } from '../../server/embed/start-server.ts';
 import { describeMetrics } from '../crd/metrics-page.ts';
 import { entry, page } from './markdown.ts';
+import { ABSENT_METRICS, DIFFERENT_METRICS } from './metric-differences.ts';
 
 const INTRODUCTION = `\`/metrics\` serves them on the client port and on \`--listen-metrics-urls\`. [Monitoring](../monitoring.md) says which to watch; the
 operator has [its own](../operator/metrics.md). These appear with the first event that they count:
-\`etcd_server_learner_promote_failures\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.
-Those of users, quotas, the audit log and the archive exist while these features are in use.`;
+\`etcd_debugging_server_alarms\`, \`etcd_server_learner_promote_failures\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.
+Those of peers, users, quotas, the audit log and the archive exist while these features are in use.`;
 
 export async function metricsPage(): Promise<string> {
-  const lines = [await scrape(), archiveMetrics()]
+  const lines = [await scrape(), archiveMetrics(), peerMetrics()]
     .flatMap((text) => describeMetrics(text))
     .map(({ name, type, help }) => entry(name, [type], help));
-  return page('Metrics of a member', INTRODUCTION, ['', ...new Set(lines.sort())]);
+  return page('Metrics of a member', INTRODUCTION, [
+    '',
+    ...new Set(lines.sort()),
+    ...section('Different from etcd 3.7', DIFFERENT_METRICS),
+    ...section('Only in etcd 3.7', ABSENT_METRICS),
+  ]);
+}
+
+function section(title: string, notes: Readonly<Record<string, string>>): string[] {
+  return [
+    '',
+    `## ${title}`,
+    '',
+    ...Object.entries(notes).map(([name, note]) => `- \`${name}\`: ${note}`),
+  ];
+}
+
+function peerMetrics(): string {
+  const registry = new MetricRegistry();
+  new TransportMetrics(registry, 1n).of(2n);
+  return registry.print();
 }
 
 /** Some exist only once the leader has surveyed an encrypted archive. */
