@@ -270,6 +270,15 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'console/run.ts',
     steps: [{ parts: [13], minutes: 8, usualMinutes: 4 }],
   },
+  'on-call': {
+    about: 'alerts under a real Prometheus, metrics, and four incidents; needs root',
+    run: 'on-call/run.ts',
+    page: 'on-call/README.md',
+    steps: [
+      { parts: [17], minutes: 20, usualMinutes: 7 },
+      { ...ALWAYS, name: 'alert-rules', minutes: 8, within: 'on-call', args: 'rules' },
+    ],
+  },
   buckets: {
     about: 'the tests of object stores on MinIO and Azurite, in place of the mock',
     run: [

@@ -19,6 +19,9 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
     'uncordon',
     'pool=old',
   ),
+  ...['top history', '--sort-by=bytes', '"trace"', '--sort-by=watchers', 'go tool pprof'].map(
+    (words): Listed => ['docs/troubleshooting.md', words, 'test/on-call/diagnoses.ts'],
+  ),
   ['docs/package.md', 'npm pack', 'test/package'],
   ['README.md', 'kind:up', 'test/kind/operator.ts'],
   ...['put greeting', 'endpoint health', 'bitnami'].map(

@@ -40,7 +40,7 @@ it('sums replaced values and deletions until they are compacted', async () => {
 
 it('shows a tenant only its own clients, and a stranger none', async () => {
   const { etcd, root, noisy, quiet } = await sharedEtcd();
-  for (const key of ['a', 'b', 'c']) noisy.watch(`/noisy/${key}`);
+  for (const key of ['a', 'b', 'c']) noisy.watches.open(`/noisy/${key}`);
   const watchers = () => root.top.clients(etcd.url, { ...COUNT, sortBy: 'watchers' });
   await expect
     .poll(async () => (await watchers()).clients[0])

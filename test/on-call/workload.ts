@@ -1,0 +1,95 @@
+// A bare gRPC client with a loopback address of its own, which repeats requests until it is closed.
+
+import { once } from 'node:events';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
+import { createConnection } from 'node:net';
+import { prefixRangeEnd } from '../../lib/base/bytes.ts';
+import * as rpc from '../../lib/proto/gen/rpc.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { delay } from '../support/until.ts';
+
+/** Reads and sorts all values, for a tiny response. */
+export const SORTED = { sortTarget: 4, sortOrder: 2, limit: 1, serializable: true };
+
+export class Workload {
+  readonly #session: ClientHttp2Session;
+
+  /** It ends when the member does. */
+  constructor({ url, clientPort: port }: TestMember, localAddress = '127.0.0.1') {
+    const socket = createConnection({ host: '127.0.0.1', port, localAddress });
+    this.#session = connect(url, { createConnection: () => socket, maxSessionMemory: 1000 }).on(
+      'error',
+      () => undefined,
+    );
+  }
+
+  put(key: string, sizeBytes = 10): Promise<unknown> {
+    return this.#call(
+      'KV/Put',
+      rpc.encodePutRequest(
+        rpc.createPutRequest({ key: Buffer.from(key), value: Buffer.alloc(sizeBytes, key) }),
+      ),
+    );
+  }
+
+  list(prefix: string, options: Partial<rpc.RangeRequest> = {}): Promise<unknown> {
+    const key = Buffer.from(prefix);
+    return this.#call(
+      'KV/Range',
+      rpc.encodeRangeRequest(
+        rpc.createRangeRequest({ key, rangeEnd: prefixRangeEnd(key), ...options }),
+      ),
+    );
+  }
+
+  async fill(prefix: string, count: number, sizeBytes: number): Promise<void> {
+    for (let first = 0; first < count; first += 100) {
+      const success = Array.from({ length: 100 }, (_, i) =>
+        rpc.createRequestOp({
+          requestPut: rpc.createPutRequest({
+            key: Buffer.from(`${prefix}${first + i}`),
+            value: Buffer.alloc(sizeBytes, `${i}`),
+          }),
+        }),
+      );
+      await this.#call('KV/Txn', rpc.encodeTxnRequest(rpc.createTxnRequest({ success })));
+    }
+  }
+
+  /** The stream is not read until it is resumed. */
+  watch(key: string, count: number): ClientHttp2Stream {
+    const createRequest = rpc.createWatchCreateRequest({ key: Buffer.from(key) });
+    const message = framed(rpc.encodeWatchRequest(rpc.createWatchRequest({ createRequest })));
+    const stream = this.#open('Watch/Watch');
+    stream.write(Buffer.alloc(count * message.length, message));
+    return stream;
+  }
+
+  repeat(pauseMs: number, act: (self: Workload) => Promise<unknown>): void {
+    const again = (): void => this.repeat(pauseMs, act);
+    if (this.#session.destroyed || this.#session.closed) return;
+    act(this)
+      .then(() => delay(pauseMs))
+      .then(again, again);
+  }
+
+  #open(method: string): ClientHttp2Stream {
+    return this.#session
+      .request({
+        ':method': 'POST',
+        ':path': `/etcdserverpb.${method}`,
+        'content-type': 'application/grpc',
+      })
+      .on('error', () => undefined);
+  }
+
+  #call(method: string, message: Uint8Array): Promise<unknown> {
+    return once(this.#open(method).end(framed(message)).resume(), 'close');
+  }
+}
+
+function framed(message: Uint8Array): Buffer {
+  const bytes = Buffer.concat([Buffer.alloc(5), message]);
+  bytes.writeUInt32BE(message.length, 1);
+  return bytes;
+}
