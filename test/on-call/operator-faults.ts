@@ -5,7 +5,7 @@ import { OPERATOR_DASHBOARD } from '../../scripts/charts/dashboards.ts';
 import { FakeApiServer } from '../operator/kube/fake-api-server.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { TIED } from '../support/tied.ts';
-import { retried } from '../support/until.ts';
+import { retried, until } from '../support/until.ts';
 import { Prometheus, withFiles } from './prometheus.ts';
 import { queriesOf } from './rules.ts';
 
@@ -14,6 +14,8 @@ async function withOperator(
   use: (alerts: Prometheus, api: FakeApiServer, kill: () => void) => Promise<void>,
 ): Promise<string> {
   const api = new FakeApiServer();
+  const resources = ['etcdbackups', 'etcdbackupschedules', 'etcdusers'].map((name) => ({ name }));
+  api.put('/apis/etcd-ts.io', { metadata: { name: 'v1alpha1' }, resources });
   api.holding = (request) => (refused.test(request) ? Promise.resolve(403) : undefined);
   const config = JSON.stringify({
     'current-context': 'test',
@@ -55,12 +57,18 @@ export const OPERATOR_FAULTS = {
     }),
   'operator-refused': () =>
     withOperator(/^(?:PUT|PATCH) .*etcd(?:backups|users)/, async (alerts, api) => {
+      // This API server does not replay the changes between a list and its watch.
+      await until('the watches', () =>
+        ['backups', 'users'].every((kind) =>
+          api.requests.some((line) => line.endsWith(`etcd${kind} watch`)),
+        ),
+      );
       const specs = {
         EtcdBackup: { bucket: { s3: { bucket: 'backups' } } },
         EtcdUser: { permissions: [{ prefix: '/' }] },
       };
       for (const [kind, spec] of Object.entries(specs)) {
-        for (const name of 'abcdefghijkl') {
+        for (const name of 'abcdefghijklmnopqr') {
           api.put(`/apis/etcd-ts.io/v1alpha1/namespaces/db/${kind.toLowerCase()}s`, {
             kind,
             metadata: { name },
