@@ -108,6 +108,8 @@ export class OperatorMetrics {
     tookMs: number,
     controller: (typeof CONTROLLERS)[number] = 'etcdcluster',
   ): void {
+    // Every change of a cluster also wakes the other loops, which usually have no objects.
+    if (result === 'gone' && controller !== 'etcdcluster') return;
     this.#rounds.add({ controller, result: RESULTS[result] });
     this.#seconds.observe({ controller }, tookMs / 1000);
     if (result === 'failed') this.#errors.add({ controller });
