@@ -42,8 +42,9 @@ it('reads or deletes one interval a step', () => {
     new Lessor(backend, { minTtlSeconds: 2, checkpoints: false }),
   );
   const steps = applyTxnInSteps(store, writer, createTxnRequest({ success }), true);
+  const liveBefore = store.index.liveCount;
   const visited = (): number =>
-    store.stats.deletes + store.stats.cacheHits + store.stats.cacheMisses;
+    liveBefore - store.index.liveCount + store.stats.cacheHits + store.stats.cacheMisses;
   for (let isDone = false; !isDone; ) {
     const before = visited();
     isDone = steps.next().done === true;

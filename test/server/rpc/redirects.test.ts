@@ -79,6 +79,7 @@ describe('calls', () => {
     world.time.advance(200);
     expect(read.ended?.status).toBe(GrpcStatus.deadlineExceeded);
     hearLeader();
+    expect(world.registry.print()).toContain('etcd_server_proposals_failed_total 0\n');
     expect(proposals()).toEqual([]);
   });
 
