@@ -49,6 +49,7 @@ function namesIn(text: string): ReadonlySet<string> {
  */
 function metricsOf(expression: string): readonly string[] {
   const bare = expression
+    .replaceAll(/\{\{.*?\}\}/g, '')
     .replaceAll(/\{[^}]*\}/g, '')
     .replaceAll(/\[[^\]]*\]/g, '')
     .replaceAll(/\b(?:by|on) *\([^)]*\)/g, '');

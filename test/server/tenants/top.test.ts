@@ -17,17 +17,20 @@ async function during<T>(count: Promise<T>, act: () => Promise<unknown>): Promis
 
 it('sums replaced values and deletions until they are compacted', async () => {
   const { root, quiet } = await sharedEtcd();
-  await Promise.all(Array.from({ length: 2049 }, () => root.kv.put('/noisy/a', 'vv')));
+  // One more than a scan takes from the index at once.
+  for (let batch = 0; batch < 41; batch++) {
+    await Promise.all(Array.from({ length: 25 }, () => root.kv.put('/noisy/a', 'vv')));
+  }
   await root.kv.put('/quiet/\x1b', 'v'.repeat(50_000));
   await root.kv.delete('/quiet/\x1b');
-  const rewritten = { sizeBytes: 10, revisions: 2048, historyBytes: 20_480 };
+  const rewritten = { sizeBytes: 10, revisions: 1024, historyBytes: 10_240 };
   const deleted = { sizeBytes: 0, revisions: 2, historyBytes: 50_016 };
   const all = await root.top.history({ limit: 10 });
   expect(all).toMatchObject({ prefixes: [deleted, rewritten], keys: [deleted, rewritten] });
   expect(historyPrinter.simple(all, false).join('')).toContain('"/quiet/\\x1b"');
   expect(await root.top.history({ limit: 1, sortBy: 'revisions' })).toMatchObject({
     keys: [rewritten],
-    revisions: 2050,
+    revisions: 1026,
   });
   expect(await quiet.top.history({ limit: 10 })).toMatchObject({ ...deleted, keys: [deleted] });
   const { header } = await root.kv.put('/other', '');
