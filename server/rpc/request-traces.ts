@@ -18,7 +18,7 @@ export class RequestTraces {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By longest phase, so that the many requests that wait do not hide the one that works. */
-  readonly #logged: Map<Phase, { readonly atMs: number; skipped: number }> = new Map();
+  readonly #logged: Map<Phase, { atMs: number; tookMs: number; skipped: number }> = new Map();
 
   constructor(warningMs: number, entries: EntryTimes, clock: Clock, logger: Logger) {
     this.thresholdMs = Math.max(warningMs, TRACE_MS_MIN);
@@ -33,11 +33,13 @@ export class RequestTraces {
     const phases = this.#phasesOf(content.times, startedMs, endMs);
     const longest = PHASES.reduce((a, b) => (phases[b] > phases[a] ? b : a));
     const last = this.#logged.get(longest);
-    if (last !== undefined && endMs - last.atMs < TRACE_INTERVAL_MS) {
+    const tookMs = endMs - startedMs;
+    // A much longer request is probably what delayed the last one. Doubling bounds these lines.
+    if (last !== undefined && endMs - last.atMs < TRACE_INTERVAL_MS && tookMs < 2 * last.tookMs) {
       last.skipped++;
       return;
     }
-    this.#logged.set(longest, { atMs: endMs, skipped: 0 });
+    this.#logged.set(longest, { atMs: endMs, tookMs, skipped: 0 });
     const { operation, detail } = content.subject();
     const fields = Object.entries(detail).map(([name, value]) => `${name}:${value}; `);
     const steps = PHASES.filter((phase) => phases[phase] >= 1).map(
@@ -48,8 +50,8 @@ export class RequestTraces {
       trace_id: Math.floor(Math.random() * 2 ** 31),
       operation,
       detail: `{${fields.join('')}}`,
-      duration: durationText(endMs - startedMs),
-      start: new Date(wallMs - (endMs - startedMs)).toISOString(),
+      duration: durationText(tookMs),
+      start: new Date(wallMs - tookMs).toISOString(),
       end: new Date(wallMs).toISOString(),
       steps,
       step_count: steps.length,

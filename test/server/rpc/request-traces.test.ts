@@ -31,7 +31,13 @@ it('counts the waits for the event loop and for earlier entries as queue', () =>
 
 it('logs one trace a second for each longest phase', () => {
   const { lines, trace } = setUp();
-  for (let endMs = 200; endMs <= 1200; endMs++) trace({ applyMs: endMs }, endMs);
-  trace({ applyMs: 1 }, 1200);
+  for (let endMs = 2000; endMs <= 3000; endMs++) trace({ applyMs: endMs }, endMs);
+  trace({ applyMs: 1 }, 3000);
   expect(lines).toMatchObject([{ skipped: 0 }, { skipped: 999 }, { longest: 'apply' }]);
+});
+
+it('also logs a request that took twice as long as the last line', () => {
+  const { lines, trace } = setUp();
+  for (let endMs = 110; endMs < 1000; endMs++) trace({ applyMs: 1 }, endMs);
+  expect(lines).toMatchObject([110, 220, 440, 880].map((ms) => ({ duration: `${ms}ms` })));
 });
