@@ -31,7 +31,7 @@ export const DIFFERENT_METRICS: Readonly<Record<string, string>> = {
   etcd_server_heartbeat_send_failures_total:
     'A slow disk rarely raises it, because heartbeats do not wait for a sync.',
   etcd_server_proposals_failed_total:
-    'A write whose client has left is counted when it is applied or times out, up to seconds later.',
+    'A write whose client has left is counted when it is applied or times out, up to seconds later. It is not counted if it is applied within 500 ms and before its deadline.',
   etcd_server_read_indexes_failed_total:
     'Also counts timeouts, but not the reads that are repeated after an election.',
   etcd_server_request_duration_seconds: "The member's request timeout counts as a failure.",

@@ -262,3 +262,6 @@ export const TRACED_WAITS_MAX = 128;
 
 /** A shorter wait explains nothing about a request of 100 ms. */
 export const TRACED_WAIT_MS_MIN = 2;
+
+/** A client that leaves a faster write before its deadline has not given up on a slow member. */
+export const PROMPT_WRITE_MS_MAX = 500;

@@ -9,7 +9,7 @@ import type { Command } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Entry } from '../raft/types.ts';
-import { PENDING_PROPOSALS_MAX } from './limits.ts';
+import { PENDING_PROPOSALS_MAX, PROMPT_WRITE_MS_MAX } from './limits.ts';
 import type { ReadCaller } from './sliced-reads.ts';
 
 /** The call that a request came with. */
@@ -18,6 +18,7 @@ export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows'> {
   readonly finished: boolean;
   /** It was ended so that its client repeats it, which is not a failure yet. */
   readonly isRedirected?: boolean;
+  readonly deadlineMs?: number;
 }
 
 /** Receives a proposal's outcome exactly once; must not throw. */
@@ -90,7 +91,7 @@ export class Proposals {
   readonly #byIndex: NumberMap<Proposal> = new NumberMap();
   readonly #onFailed: (() => void) | undefined;
 
-  /** `onFailed` is called once for each proposal that times out, or whose call ends before it. */
+  /** `onFailed` is called once for each proposal that times out, or whose client gives up. */
   constructor(onFailed?: () => void) {
     this.#onFailed = onFailed;
   }
@@ -164,8 +165,7 @@ export class Proposals {
     proposal.settled = true;
     if (this.#byId.get(proposal.idSuffix) === proposal) this.#pendingBytes -= proposal.data.length;
     this.#byId.delete(proposal.idSuffix);
-    const caller = proposal.listener?.caller;
-    if (caller?.finished === true ? caller.isRedirected !== true : isLost) this.#onFailed?.();
+    if (hasFailed(proposal, isLost)) this.#onFailed?.();
     proposal.listener?.onOutcome(outcome);
   }
 
@@ -198,4 +198,13 @@ export class Proposals {
     this.#queue = [];
     this.#byIndex.clear();
   }
+}
+
+function hasFailed({ listener, askedMs, applyMs }: Proposal, isLost: boolean): boolean {
+  const caller = listener?.caller;
+  if (caller?.finished !== true) return isLost;
+  if (caller.isRedirected === true) return false;
+  // A client that exits leaves writes behind, also on a healthy cluster.
+  const dueMs = Math.min(askedMs + PROMPT_WRITE_MS_MAX, caller.deadlineMs ?? Infinity);
+  return isLost || applyMs === 0 || applyMs >= dueMs;
 }

@@ -3,8 +3,12 @@ import { expect, it } from 'vitest';
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { Proposal, Proposals } from '../../../server/node/proposals.ts';
 
+const appliedAt = (applyMs: number) => (all: Proposals, proposal: Proposal) =>
+  all.settle(Object.assign(proposal, { applyMs }), new EtcdError('compacted'));
+
 const ENDS: Record<string, (all: Proposals, proposal: Proposal) => unknown> = {
-  applied: (all, proposal) => all.settle(proposal, new EtcdError('compacted')),
+  applied: appliedAt(1500),
+  prompt: appliedAt(20),
   dropped: (all) => all.takeQueue(),
   expired: (all) => all.expire(1, () => new EtcdError('timeout')),
   lost: (all) => all.failForwarded(0, new EtcdError('timeoutDueToLeaderFail')),
@@ -13,6 +17,8 @@ const ENDS: Record<string, (all: Proposals, proposal: Proposal) => unknown> = {
 it.each([
   ['applied', { finished: false }, 0],
   ['applied', { finished: true }, 1],
+  ['prompt', { finished: true }, 0],
+  ['prompt', { finished: true, deadlineMs: 10 }, 1],
   ['dropped', { finished: true }, 1],
   ['dropped', { finished: true, isRedirected: true }, 0],
   ['expired', { finished: false }, 1],
