@@ -60,7 +60,7 @@ export const topCommand: Command = {
         ...GROUP_FLAGS,
         { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes or revisions' },
       ],
-      run: (invocation) => history(invocation).catch(explainNewer),
+      run: history,
     },
     {
       use: 'clients',
@@ -150,7 +150,7 @@ async function history(invocation: Invocation): Promise<void> {
   await withSession(invocation, async ({ client, display }) => {
     display.show(
       historyPrinter,
-      await client.top.history({ prefix, sortBy, ...scanOf(invocation) }),
+      await client.top.history({ prefix, sortBy, ...scanOf(invocation) }).catch(explainNewer),
     );
   });
 }
