@@ -13,7 +13,7 @@ import { Echo } from './generations/echo.ts';
 import type { Generation } from './generations/generation.ts';
 import { linkCheckpoint } from './generations/index-checkpoint.ts';
 import { generationNumber } from './generations/pointer.ts';
-import type { GenerationDirectory } from './opening/generation-directory.ts';
+import type { GenerationDirectory, Purpose } from './opening/generation-directory.ts';
 import { namedGeneration } from './opening/generation-directory.ts';
 import { BlockLayout } from './records/block-layout.ts';
 import type { Layout } from './records/layout.ts';
@@ -119,7 +119,7 @@ export class Replacer {
     pays: boolean = false,
   ): Promise<Generation> {
     const { signal } = this.#closing;
-    const generation = await this.#createGeneration(pays);
+    const generation = await this.#createGeneration('import', pays);
     this.#spare.add(generation);
     try {
       signal.throwIfAborted();
@@ -207,7 +207,7 @@ export class Replacer {
   async #defragment(): Promise<void> {
     await this.whenReplaced();
     await this.#host.whenSwept();
-    const successor = new Successor(await this.#createGeneration());
+    const successor = new Successor(await this.#createGeneration('copy'));
     const state = this.#host.state();
     const whenCommitted = async (): Promise<void> => {
       await this.#host.whenCommitted(this.#closing.signal);
@@ -295,10 +295,10 @@ export class Replacer {
     this.#host.startOver(state);
   }
 
-  async #createGeneration(pays: boolean = false): Promise<Generation> {
+  async #createGeneration(purpose: Purpose, pays: boolean = false): Promise<Generation> {
     this.#closing.signal.throwIfAborted();
     try {
-      return await this.#generations.create(pays);
+      return await this.#generations.create(purpose, pays);
     } catch (cause) {
       throw asBuildError(cause);
     }

@@ -51,6 +51,9 @@ interface Found {
 /** Inspects the last writes and returns a reason not to open the store, if any. */
 export type StoreCheck = (lastWrites: LastWrites) => string | undefined;
 
+/** A `copy` of the live generation frees space, so small files would outlast the shortage. */
+export type Purpose = 'copy' | 'import';
+
 export interface OpenHooks {
   /** See Generation.flushBytes. */
   readonly flushBytes: number;
@@ -107,14 +110,15 @@ export class GenerationDirectory {
   }
 
   /** An empty generation beside the live one, and compressed if that is or if `pays`. */
-  async create(pays: boolean = false): Promise<Generation> {
+  async create(purpose: Purpose, pays: boolean = false): Promise<Generation> {
     const directory = await this.makeDirectory();
     try {
       if (pays || isMarkedCompressed(this.#pathOf(this.#liveNumber)))
         await markCompressed(directory);
       const isCompressed = this.#isCompressed(directory);
       // Small flushes turn that compression off, so the copy could need more room, not less.
-      const flushBytes = isCompressed
+      const keepsTuning = isCompressed || purpose === 'copy';
+      const flushBytes = keepsTuning
         ? this.#flushBytes
         : flushBytesWithin(await diskSpaceOf(directory), this.#flushBytes);
       return await Generation.create(directory, flushBytes, isCompressed);
