@@ -9,6 +9,8 @@ export class SimVolume {
   readonly sizeBytes: number;
   readonly reserveBytes: number;
   ballastBytes = 0;
+  /** Delays each measurement, as a busy machine does. */
+  delay: (() => Promise<void>) | undefined;
   readonly #machine: Machine;
   #storeBytes = 0;
 
@@ -52,6 +54,7 @@ export class SimVolume {
   get space(): DataSpace {
     return {
       disks: async () => {
+        if (this.delay !== undefined) await this.delay();
         const store = { freeBytes: this.freeBytes, reserveBytes: this.reserveBytes };
         return { store, log: store };
       },

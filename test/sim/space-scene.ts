@@ -1,6 +1,7 @@
 // Plays one row of space-outcomes.txt: a follower of three has little free space, and gets no more.
 
 import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { wait } from '../../lib/process/scheduler.ts';
 import {
   createPutRequest,
   encodeCompactionRequest,
@@ -128,6 +129,19 @@ export class SpaceScene {
     const raw = encodeCompactionRequest({ revision: this.#world.model.revision, physical: false });
     this.#clients.write('compact', this.#first, PayloadField.compaction, raw, () => undefined);
     await this.run(STEP_SECONDS);
+  }
+
+  /** The share of ten seconds for which the member is out, if every fifth measurement is slow. */
+  async outShareWhileSlow(delayMs: number): Promise<number> {
+    const { volume, process } = this.#full;
+    let count = 0;
+    volume.delay = () => wait(process.scheduler, count++ % 5 === 0 ? delayMs : 0);
+    let outCount = 0;
+    for (let i = 0; i < 1000; i++) {
+      await this.#world.run(10_000);
+      if (!process.takesClients) outCount++;
+    }
+    return outCount / 1000;
   }
 
   #cutOff(isCut: boolean): void {

@@ -158,7 +158,7 @@ class SpaceDuties {
     if (config.quotaMode !== 'in-use' || !isUnwell) return answers;
     for (const { id } of membership.members()) {
       if (id === membership.localId) continue;
-      survey.refresh(id);
+      survey.refresh(id, disk.space !== 'room');
       answers.set(id, survey.statusOf(id));
     }
     const { followerIds = [], lostIds = [] } = newestOf(answers) ?? {};

@@ -10,8 +10,11 @@ import type { Parts } from '../parts/member-parts.ts';
 export type PeerAnswer = PublishedStatus | 'absent' | 'unknown';
 
 export interface PeerSurvey {
-  /** Asks a peer, unless a request is pending or has just ended, and forgets an outdated answer. */
-  refresh(id: bigint): void;
+  /**
+   * Asks a peer, unless a request is pending or has just ended. Forgets an outdated answer, unless
+   * the caller `isPolling`: it has been asking all along, and is only late.
+   */
+  refresh(id: bigint, isPolling?: boolean): void;
   /** The latest answer. It stays current only while `refresh` is called. */
   statusOf(id: bigint): PeerAnswer;
 }
@@ -30,7 +33,7 @@ export function createPeerSurvey(
     return { answer, isPending, ageMs: host.clock.monotonicMs() - sinceMs };
   };
   return {
-    refresh: (id) => {
+    refresh: (id, isPolling = false) => {
       const { answer, isPending, ageMs } = latest(id);
       if (isPending || ageMs < SURVEY_POLL_MS) return;
       const urls = membership.member(id)?.peerUrls ?? [];
@@ -38,7 +41,8 @@ export function createPeerSurvey(
         (status) => note(id, status, false),
         () => note(id, 'absent', false),
       );
-      note(id, ageMs > SURVEY_KEPT_MS + config.heartbeatIntervalMs ? 'unknown' : answer, true);
+      const isOutdated = !isPolling && ageMs > SURVEY_KEPT_MS + config.heartbeatIntervalMs;
+      note(id, isOutdated ? 'unknown' : answer, true);
     },
     statusOf: (id) => {
       const { answer, isPending, ageMs } = latest(id);

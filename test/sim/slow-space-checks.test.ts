@@ -1,0 +1,11 @@
+// On a busy machine, a member checks its disk late. A failure means that it then forgets that a
+// peer is down, and steps back although the quorum needs it.
+
+import { expect, it } from 'vitest';
+import { SpaceScene } from './space-scene.ts';
+
+it('a full member that holds the quorum stays while its checks are slow', async () => {
+  const scene = new SpaceScene('in-use');
+  await scene.play({ level: 0.05, backlog: 'snapshot', load: 'idle', second: 'down' });
+  expect(await scene.outShareWhileSlow(700)).toBe(0);
+});
