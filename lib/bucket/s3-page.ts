@@ -18,10 +18,7 @@ const PLAIN_ENTRY = /^\s*<Key>([^<&\r\n]+)<\/Key>.*?<Size>(\d+)<\/Size>/s;
 const [OPEN, CLOSE] = [Buffer.from('<Contents>'), Buffer.from('</Contents>')];
 
 /** The entries can be read once. */
-export async function fetchPage(
-  client: S3Client,
-  request: ListObjectsV2Request,
-): Promise<Page> {
+export async function fetchPage(client: S3Client, request: ListObjectsV2Request): Promise<Page> {
   const command = new ListObjectsV2Command(request);
   let entries: Entries | undefined;
   command.middlewareStack.add(

@@ -35,7 +35,10 @@ export async function repeatOnOperator(tally: Tally, { folder }: Setting): Promi
     ...{ name: 'operator', folder, probes, metrics, hostsFile: kubelet.hostsFile },
     kubeconfig: plane.operatorKubeconfig,
     // With so few operations, the optimizing compilers would add to the heap in every round.
-    rig: { module: PROBE, environment: { AGE_PROBES: folder, AGE_V8_FLAGS: '--no-opt --no-maglev' } },
+    rig: {
+      module: PROBE,
+      environment: { AGE_PROBES: folder, AGE_V8_FLAGS: '--no-opt --no-maglev' },
+    },
   });
   const program = {
     name: 'operator',
