@@ -80,8 +80,8 @@ export const SURVEY_FILES_MAX = 1_000_000;
 /** The most memory that a listed file takes: an encrypted segment, in a folder. */
 export const SURVEYED_FILE_BYTES = 40;
 
-/** Segments that are folded together. The names of more would live to reach the old heap. */
-export const SPAN_FILES_MAX = 256;
+/** Segments that are folded together. Packing or unpacking them takes about a millisecond. */
+export const SPAN_FILES_MAX = 512;
 
 /** Time ranges that the metrics show, the newest ones: each is two series. */
 export const RANGES_MAX = 16;
