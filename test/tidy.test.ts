@@ -168,7 +168,7 @@ const FREE = ['scripts', 'bench', 'test'];
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['server/storage'],
   '@nxtedition/rocksdb': ['server/storage'],
-  '@aws-sdk/client-s3': ['lib/bucket'],
+  '@aws-sdk/client-s3': ['lib/bucket', 'test'],
   '@aws-sdk/lib-storage': ['lib/bucket'],
   '@azure/identity': ['lib/bucket'],
   '@azure/storage-blob': ['lib/bucket', 'test'],
