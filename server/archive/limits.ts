@@ -83,6 +83,9 @@ export const SURVEYED_FILE_BYTES = 40;
 /** Segments that are folded together. Packing or unpacking them takes about a millisecond. */
 export const SPAN_FILES_MAX = 512;
 
+/** Names are packed this many at a time. More would live long enough to reach the old heap. */
+export const SPAN_PIECE_FILES = 64;
+
 /** Time ranges that the metrics show, the newest ones: each is two series. */
 export const RANGES_MAX = 16;
 

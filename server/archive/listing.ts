@@ -8,7 +8,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { must } from '../../lib/base/assert.ts';
 import type { Lister } from '../../lib/bucket/bucket.ts';
 import { detached, packNames, unpackNames } from '../../lib/bucket/packed-names.ts';
-import { SPAN_FILES_MAX } from './limits.ts';
+import { SPAN_FILES_MAX, SPAN_PIECE_FILES } from './limits.ts';
 import {
   type ChainListing,
   ChainSorter,
@@ -70,10 +70,16 @@ export function holds({ firstIndex, last }: SegmentSpan, index: number): boolean
   return firstIndex <= index && index <= last.index;
 }
 
+function packFiles(files: readonly SegmentName[]): Uint8Array {
+  return packNames(files.map(({ name }) => name));
+}
+
 class SpanFolder {
   readonly #sorter = new ChainSorter();
-  /** Neighbours in the listing, each of which continues the one before. */
+  /** Neighbours in the listing, each continuing the one before, without the packed ones. */
   #run: SegmentName[] = [];
+  /** The names that come after the first two of `#run`. */
+  #pieces: Uint8Array[] = [];
   #folder = '';
   #keySet: string | undefined;
 
@@ -88,8 +94,12 @@ class SpanFolder {
     const folder = name.slice(0, name.lastIndexOf('/'));
     const isAlike = keySet === this.#keySet && folder === this.#folder;
     const isNext = segment.firstIndex - 1 === this.#run.at(-1)?.last.index;
-    if (!isAlike || !isNext || this.#run.length === SPAN_FILES_MAX) this.#endRun();
-    this.#run.push(segment);
+    const count = this.#run.length + SPAN_PIECE_FILES * this.#pieces.length;
+    if (!isAlike || !isNext || count === SPAN_FILES_MAX) this.#endRun();
+    // The first and the last two files describe the run.
+    if (this.#run.push(segment) === SPAN_PIECE_FILES + 4) {
+      this.#pieces.push(packFiles(this.#run.splice(2, SPAN_PIECE_FILES)));
+    }
     this.#keySet = keySet;
     this.#folder = folder;
   }
@@ -101,14 +111,16 @@ class SpanFolder {
 
   /** The two ends stay single, because the files next to them may overlap them. */
   #endRun(): void {
-    const run = this.#run;
+    const [run, pieces] = [this.#run, this.#pieces];
     this.#run = [];
+    this.#pieces = [];
     const ends = [run.shift(), run.pop()];
     for (const end of ends) if (end !== undefined) this.#sorter.add(detached(end.name));
     const [first, final] = [run[0], run.at(-1)];
     if (first === undefined || final === undefined) return;
+    const names = Buffer.concat([packFiles([first]), ...pieces, packFiles(run.slice(1))]);
     // The copy frees the rest of zlib's buffer.
-    const packed = new Uint8Array(deflateRawSync(packNames(run.map(({ name }) => name))));
+    const packed = new Uint8Array(deflateRawSync(names));
     this.#sorter.add(detached(first.name), { last: final.last, packed });
   }
 }
