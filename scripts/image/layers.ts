@@ -66,7 +66,7 @@ const BUILT = [
 ];
 
 /** Modules that the build has bundled, with the packages they import, into another file. */
-const BUNDLED = /\/dist\/lib\/bucket\/(?:s3-client|azure-client|azure-identity)\.js/;
+const BUNDLED = /\/dist\/lib\/bucket\/(?:s3-client|s3-page|azure-client|azure-identity)\.js/;
 
 export function imageLayers(options: LayerOptions): readonly Layer[] {
   const { root, cache, architecture, portableAddon } = options;
