@@ -69,8 +69,11 @@ it('a member that is cut off keeps old and new watches, and sends them only even
     await follower.client.kv.compact((await follower.client.kv.put('other', '')).header.revision);
     await cutOff(cluster, follower);
     const late = goCall(follower, 'Watch/Watch', WATCH, await login(leader));
-    // The renewal ends at the request timeout, which outlasts a call's wait for its token.
-    const renewal = goCall(follower, 'Lease/LeaseKeepAlive', RENEWAL, token);
+    const redirected = goCall(follower, 'Lease/LeaseKeepAlive', RENEWAL, token);
+    // Another client's renewal ends at the request timeout, which outlasts a wait for a token.
+    const other = { ...token, 'user-agent': 'other' };
+    const renewal = goCall(follower, 'Lease/LeaseKeepAlive', RENEWAL, other);
+    expect(await errorOf(redirected)).toBe('etcdserver: this member has no contact with a leader');
     expect(await errorOf(renewal)).toBe('etcdserver: no leader');
     expect([old.error, late.error]).toEqual([undefined, undefined]);
 
