@@ -9,9 +9,11 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
+  closeSync,
   cpSync,
   existsSync,
   mkdtempSync,
+  openSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -105,7 +107,11 @@ async function checkImage(archive: string): Promise<void> {
 function checkOwnZstd(root: string, config: Config): void {
   const traced = withVariables(config, { LD_DEBUG: 'bindings' });
   const command = inside(root, traced, ['/usr/local/bin/etcdutl', 'version']);
-  const { stderr } = spawnSync('unshare', command, { encoding: 'utf8', maxBuffer: 2 ** 28 });
+  // Node.js makes a pipe non-blocking, and the linker then drops the lines that do not fit.
+  const log = openSync(`${root}.bindings`, 'w');
+  spawnSync('unshare', command, { stdio: ['ignore', 'ignore', log] });
+  closeSync(log);
+  const stderr = readFileSync(`${root}.bindings`, 'utf8');
   const bindings = /binding file \S*rocksdb\S*\.node \S+ to \S*bin\/node .*symbol `(\w+)'/g;
   const names = [...stderr.matchAll(bindings)].map(([, name]) => name);
   const foreign = names.filter((name) => !name?.startsWith('napi_'));
