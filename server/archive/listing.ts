@@ -6,6 +6,7 @@
 
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { must } from '../../lib/base/assert.ts';
+import { concatBytes } from '../../lib/base/bytes.ts';
 import type { Lister } from '../../lib/bucket/bucket.ts';
 import { detached, packNames, unpackNames } from '../../lib/bucket/packed-names.ts';
 import { SPAN_FILES_MAX, SPAN_PIECE_FILES } from './limits.ts';
@@ -118,7 +119,7 @@ class SpanFolder {
     for (const end of ends) if (end !== undefined) this.#sorter.add(detached(end.name));
     const [first, final] = [run[0], run.at(-1)];
     if (first === undefined || final === undefined) return;
-    const names = Buffer.concat([packFiles([first]), ...pieces, packFiles(run.slice(1))]);
+    const names = concatBytes([packFiles([first]), ...pieces, packFiles(run.slice(1))]);
     // The copy frees the rest of zlib's buffer.
     const packed = new Uint8Array(deflateRawSync(names));
     this.#sorter.add(detached(first.name), { last: final.last, packed });
