@@ -73,9 +73,10 @@ export class ArchiveChecker {
   async #check(): Promise<void> {
     const bucket = new MemoryBucket();
     for (const [name, bytes] of this.#bucket.files) bucket.files.set(name, bytes);
-    const source = this.#shelf.source(
-      withEncryption(bucket, simKeys([], await this.#keysOfEnd(bucket))),
-    );
+    const folder = withEncryption(bucket, simKeys([], await this.#keysOfEnd(bucket)));
+    // A restore lists only part of a folder, but all of an object store.
+    const isFolder = this.counts.restores % 2 === 0;
+    const source = this.#shelf.source(isFolder ? folder : { ...folder, without: undefined });
     try {
       await replayTo(source, { kind: 'end' }, async ({ replay }) => this.#compare(replay));
       this.counts.restores++;
