@@ -51,7 +51,7 @@ export const topCommand: Command = {
       use: 'prefixes [prefix]',
       short: 'Shows the prefixes whose keys and values take the most space, without history',
       flags: GROUP_FLAGS,
-      run: (invocation) => prefixes(invocation).catch(explain),
+      run: prefixes,
     },
     {
       use: 'history [prefix]',
@@ -139,7 +139,7 @@ async function prefixes(invocation: Invocation): Promise<void> {
   await withSession(invocation, async ({ client, display }) => {
     display.show(
       prefixSizesPrinter,
-      await client.top.prefixSizes({ prefix, ...scanOf(invocation) }),
+      await client.top.prefixSizes({ prefix, ...scanOf(invocation) }).catch(explain),
     );
   });
 }
