@@ -228,7 +228,8 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
   },
   {
     alert: 'EtcdOperatorDown',
-    expr: `absent(${OWN_LEASE})`,
+    // Without the chart's monitor, perhaps nothing is meant to scrape the operator.
+    expr: `absent(${OWN_LEASE}){{ if not .Values.metrics.serviceMonitor.enabled }} and on () count_over_time(${OPERATOR_LEASE}[7d]){{ end }}`,
     for: '5m',
     severity: 'critical',
     summary: 'No etcd operator answers Prometheus.',

@@ -185,11 +185,12 @@ export const RULES = {
     );
   },
   async 'operator-rules'() {
-    await promtool(rulesOf('operator'), testsOf(OPERATOR, OPERATOR_CASES, OWN_CONFIG));
+    const neverScraped = (alert: string): Case[] => [...OPERATOR_CASES, [alert, { [LEASE]: '_' }]];
+    await promtool(rulesOf('operator'), testsOf(OPERATOR, neverScraped(''), OWN_CONFIG));
     const second = { [LEASE.replace('}', ',namespace="team"}')]: 1 };
     await promtool(
       rulesOf('operator', { serviceMonitor: { enabled: true } }),
-      testsOf(OPERATOR, OPERATOR_CASES, MONITOR, { ...STRANGERS, ...second }),
+      testsOf(OPERATOR, neverScraped('EtcdOperatorDown'), MONITOR, { ...STRANGERS, ...second }),
     );
   },
   async 'panels-without-strangers'() {

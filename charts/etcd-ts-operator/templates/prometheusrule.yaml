@@ -108,7 +108,7 @@ spec:
             runbook_url: https://github.com/etcd-ts/etcd-ts/blob/main/docs/alerts.md#etcdoperatorfails
         - alert: EtcdOperatorDown
           expr: |
-            absent(leader_election_master_status{name="etcd-ts-operator"{{ if .Values.metrics.serviceMonitor.enabled }},namespace="{{ .Release.Namespace }}"{{ end }}})
+            absent(leader_election_master_status{name="etcd-ts-operator"{{ if .Values.metrics.serviceMonitor.enabled }},namespace="{{ .Release.Namespace }}"{{ end }}}){{ if not .Values.metrics.serviceMonitor.enabled }} and on () count_over_time(leader_election_master_status{name="etcd-ts-operator"}[7d]){{ end }}
           for: 5m
           labels:
             severity: critical
