@@ -227,15 +227,12 @@ it('the quota grows while the Pod of a replaced member stays on its dead node', 
   expect([trial.world.api.pods.size, trial.world.takesWrites()]).toEqual([4, true]);
 });
 
-it('the last voter of a pool, whose zone has no new node, is reported and moves once its Node goes', () => {
+it('the last voter of a tainted pool moves although its zone has no new node', () => {
   const trial = new Trial(['local', 'taint', 'zones']);
   const { world } = trial;
   for (const [i, zone] of [...'aac'].entries()) world.addNode(`spare${i}`, zone);
   for (const node of trial.oldNodes) trial.close(node);
   expect(['node0', 'node2', 'node1'].filter((node) => !trial.drain(node, 45))).toEqual([]);
-  trial.run(10);
-  expect(findCondition(world.api.cluster.status.conditions, 'MemberStranded').status).toBe('True');
-  world.nodes.delete('node1');
-  trial.run(10);
+  trial.run(40);
   expect(trial.isSettled()).toBe(true);
 });

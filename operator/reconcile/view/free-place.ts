@@ -5,7 +5,7 @@ import type { Pod } from '../../api/kube-objects.ts';
 import { recordOf } from '../../api/pod-rules.ts';
 import type { ObservedNode } from '../../model/observed.ts';
 import { nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
-import { admits, REQUIRED, recordsOf, selects } from './node-filters.ts';
+import { admits, closingTaints, REQUIRED, recordsOf, selects } from './node-filters.ts';
 import { LABEL_ZONE, zoneOf } from './placement.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
@@ -26,16 +26,26 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   const equal = free.filter(({ zone }) => votersIn(zone) <= votersIn(ownZone));
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
   if (view.observed.listedNodes === 'all') {
-    // The voters of a closed pool may yet leave their zones, and their drains wait for this member.
-    const closures = otherVoters(view, member).map((other) => ownClosure(view, other));
-    const isPoolClosed =
-      closures.every(Boolean) ||
-      (ownClosure(view, member) === 'tainted' && closures.includes('tainted'));
-    const possible = isPoolClosed ? free : equal;
+    const possible = isPoolClosed(view, member, pod) ? free : equal;
     return possible.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
   }
   const isOneZone = new Set([ownZone, ...zones].filter(Boolean)).size <= 1;
   return isOneZone && fitsUnusedNode(view, member, pod) ? 'found' : 'unknown';
+}
+
+/** True if the member's node closed with others. Its zone may then never get a node again. */
+function isPoolClosed(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  const closures = otherVoters(view, member).map((other) => ownClosure(view, other));
+  if (closures.every(Boolean)) return true;
+  if (ownClosure(view, member) !== 'tainted') return false;
+  // For the pool's last voter, the evidence is its taint on the nodes that the others have left.
+  const keysOf = (node: ObservedNode | undefined): readonly unknown[] =>
+    node === undefined ? [] : closingTaints(node, pod.spec.tolerations).map(({ key }) => key);
+  const own = keysOf(nodeOf(view, member));
+  const isShared = [...(view.observed.nodes ?? [])].some(
+    ([name, node]) => name !== nodeNameOf(member) && keysOf(node).some((key) => own.includes(key)),
+  );
+  return isShared || closures.includes('tainted');
 }
 
 /** True with evidence that a new member would be scheduled at all, perhaps beside another voter. */
