@@ -1,6 +1,6 @@
 // Reads the servers' CPU time and memory from /proc.
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** Clock ticks per second of /proc/<pid>/stat; Linux has shown 100 on every machine for decades. */
 const TICKS_PER_SECOND = 100;
@@ -28,6 +28,35 @@ export function usageOf(pids: readonly number[]): Usage {
     rssBytes += numberIn(status, 'VmRSS') * 1024;
   }
   return { cpuSeconds, mainThreadSeconds, peakRssBytes, rssBytes };
+}
+
+/**
+ * Returns a function that gives the processor seconds since this call, finer than a tick. The
+ * scheduler's counters vanish with their threads, so the ticks count where the two disagree.
+ */
+export function startCpuClock(pids: readonly number[]): () => number {
+  const clocks = pids.map((pid) => {
+    const stat = `/proc/${pid}/stat`;
+    const [coarseStart, fineStart] = [cpuSecondsIn(stat), threadSecondsOf(pid)];
+    return (): number => {
+      const [coarse, fine] = [cpuSecondsIn(stat) - coarseStart, threadSecondsOf(pid) - fineStart];
+      // User and system time are each rounded down to a tick.
+      return fine > 0 && Math.abs(fine - coarse) <= 2 / TICKS_PER_SECOND ? fine : coarse;
+    };
+  });
+  return () => clocks.reduce((sum, clock) => sum + clock(), 0);
+}
+
+function threadSecondsOf(pid: number): number {
+  let sumNs = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      sumNs += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10);
+    } catch {
+      // The thread has ended, or the kernel has no such counters.
+    }
+  }
+  return sumNs / 1e9;
 }
 
 export interface Memory {

@@ -1,6 +1,8 @@
 // The table of experiments, which are measurements that need their own cluster. `--experiments`
 // selects them by name.
 
+import type { CallKind } from '../calls/call-kind.ts';
+import { runCallCosts } from '../calls/experiment.ts';
 import { runKubernetes } from '../kubernetes/experiment.ts';
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
@@ -34,13 +36,15 @@ export interface Experiment {
   readonly isBesideBaseline?: true;
   /** It is so long that it runs once, or has rounds of its own. */
   readonly isOnce?: true;
+  /** Its figures have plain names, and the reference page shows them all. */
+  readonly isPublishedWhole?: true;
   /** One round, of one program or of all together. */
   readonly run:
     | ((binary: string, emit: Emit, size: number) => Promise<void>)
     | {
         readonly together: (
           sides: readonly Side[],
-          options: ToolOptions,
+          options: ToolOptions & { readonly callKinds: readonly CallKind[] },
           size: number,
         ) => Promise<void>;
       };
@@ -137,6 +141,15 @@ export const EXPERIMENTS: readonly Experiment[] = [
     size: 5,
     isOnce: true,
     run: { together: (sides, _, minutes) => runEveryday(sides, minutes) },
+  },
+  {
+    row: 'call-costs',
+    section: 'Processor time of three members for each kind of call',
+    about: 'at a follower, with mutual TLS; SIZE % of the calls',
+    size: 100,
+    isOnce: true,
+    isPublishedWhole: true,
+    run: { together: (sides, { callKinds }, percent) => runCallCosts(sides, callKinds, percent) },
   },
   {
     row: 'first-puts',

@@ -8,6 +8,10 @@ import path from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
 import { type Cluster, withCluster } from './server-processes.ts';
 
+const EC_KEY: readonly string[] = ['ec', '-pkeyopt', 'ec_paramgen_curve:P-256'];
+/** What kubeadm makes. Its handshakes cost more. */
+export const RSA_KEY: readonly string[] = ['rsa:2048'];
+
 export interface TlsFiles {
   readonly cert: string;
   readonly key: string;
@@ -23,11 +27,12 @@ export async function withSecureCluster<T>(
   memberCount: number,
   use: (cluster: Cluster, files: TlsFiles) => Promise<T>,
   moreFlags: readonly string[] = [],
+  keyType: readonly string[] = EC_KEY,
 ): Promise<T> {
   const folder = await mkdtemp(path.join(tmpdir(), 'etcd-bench-tls-'));
   const [cert, key] = [path.join(folder, 'cert.pem'), path.join(folder, 'key.pem')];
   const request = [
-    ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'],
+    ...['req', '-x509', '-newkey', ...keyType, '-nodes'],
     ...['-subj', '/CN=bench', '-addext', 'subjectAltName=IP:127.0.0.1'],
     ...['-out', cert, '-keyout', key],
   ];

@@ -1,6 +1,7 @@
 // Renders docs/reference/benchmarks.md: the figures that need no knowledge of the benchmark's
 // source, under plain labels.
 
+import { EXPERIMENTS } from './experiments.ts';
 import { EVERYDAY, UNDER_KUBERNETES } from './headline-rows.ts';
 import { tableLines } from './markdown-table.ts';
 import { detailRows } from './report.ts';
@@ -72,11 +73,12 @@ function tablesOf(results: readonly RowResult[]): Table[] {
     const run = result.runs.at(-1);
     if (run === undefined || BASELINE in samples) continue;
     const labels = labelsOf(result.row);
+    const isWhole = EXPERIMENTS.find(({ row }) => row === result.row)?.isPublishedWhole;
     const rows = detailRows(result, [OURS, NEWEST_ETCD])
-      .filter(([, figure = '']) => labels.has(figure))
+      .filter(([, figure = '']) => isWhole || labels.has(figure))
       .map(([, figure = '', ...cells], i) => [
         i === 0 ? about : '',
-        labels.get(figure) ?? '',
+        labels.get(figure) ?? figure,
         ...cells,
       ]);
     if (rows.length === 0) continue;

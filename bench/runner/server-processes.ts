@@ -29,6 +29,7 @@ export class Cluster {
   readonly #cluster: TestCluster;
   readonly #flags: readonly string[];
   readonly #secureUrls: string[] = [];
+  readonly #secureHttpUrls: Map<TestMember, string> = new Map();
   readonly #httpPorts: Map<TestMember, number> = new Map();
 
   private constructor(bin: string, flags: readonly string[]) {
@@ -65,6 +66,11 @@ export class Cluster {
   /** These ports are open only with `--auto-tls` or a certificate. */
   get secureEndpoints(): string[] {
     return [...this.#secureUrls];
+  }
+
+  /** These ports are open only with `SEPARATE_HTTP` and a certificate. */
+  get secureHttpUrls(): string[] {
+    return this.#cluster.members.flatMap((member) => this.#secureHttpUrls.get(member) ?? []);
   }
 
   get pids(): number[] {
@@ -135,8 +141,14 @@ export class Cluster {
     }
     const httpPort = flags.includes(SEPARATE_HTTP) ? await freePort() : member.clientPort;
     this.#httpPorts.set(member, httpPort);
+    const httpUrls = [`http://127.0.0.1:${httpPort}`];
+    if (flags.includes(SEPARATE_HTTP) && flags.includes('--cert-file')) {
+      const url = `https://127.0.0.1:${await freePort()}`;
+      this.#secureHttpUrls.set(member, url);
+      httpUrls.push(url);
+    }
     for (const flag of flags)
-      member.addFlag(flag === SEPARATE_HTTP ? `${flag}=http://127.0.0.1:${httpPort}` : flag);
+      member.addFlag(flag === SEPARATE_HTTP ? `${flag}=${httpUrls.join()}` : flag);
     return member;
   }
 

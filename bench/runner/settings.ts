@@ -3,6 +3,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import type { CallKind } from '../calls/call-kind.ts';
+import { CALL_KINDS } from '../calls/kinds.ts';
 import { buildBaseline } from './baseline-build.ts';
 import { BULK_EXPERIMENTS, EXPERIMENTS, type Experiment, TOOL_EXPERIMENTS } from './experiments.ts';
 import { buildImageLauncher } from './image-launcher.ts';
@@ -10,13 +12,14 @@ import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
 const USAGE = `usage: npm run bench -- [options]
-  --standard          the rows that docs/ publishes, in about 40 minutes; needs --newest and --tool
+  --standard          the rows that docs/ publishes, in about 50 minutes; needs --newest and --tool
   --rounds N          rounds per program (5)
   --seconds N         counted time of a load (5), after --warmup seconds (1)
   --workloads a,b     only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
   --members 1,3       cluster sizes of the loads (1; none if only experiments are named)
   --experiments a,b=N these experiments, N being another SIZE; "all" takes hours, "bulk" is the first ${BULK_EXPERIMENTS.length}
 ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : ''}: ${about}`).join('\n')}
+  --calls REGEXP      only the kinds of call-costs whose names match
   --etcd PATH         the etcd to compare with; else ETCD_BIN, else that of test/compat/fetch-etcd.sh
   --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
   --tool PATH         etcd's tools/benchmark, for the experiments "tool" (benchmark on the PATH)
@@ -31,7 +34,7 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
 const STANDARD = {
   rounds: '3',
   experiments: [
-    'kubernetes,everyday',
+    'kubernetes,everyday,call-costs',
     'tool-put-split,tool-get-split,tool-put-features,tool-put-large,tool-put-lone',
     'tool-list,tool-list-scattered',
   ].join(),
@@ -47,6 +50,7 @@ export interface Settings {
   readonly warmup: number;
   readonly tool: string;
   readonly scenarios: readonly Scenario[];
+  readonly callKinds: readonly CallKind[];
   readonly memberCounts: readonly number[];
   /** With the sizes that were asked for. */
   readonly experiments: readonly Experiment[];
@@ -65,12 +69,15 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     options: {
       ...{ help: flag, publish: flag, add: flag, compare: flag, standard: flag, image: flag },
       ...{ rounds: text, seconds: text, warmup: text, workloads: text, members: text },
-      ...{ experiments: text, etcd: text, newest: text, ours: text, tool: text },
+      ...{ experiments: text, etcd: text, newest: text, ours: text, tool: text, calls: text },
     },
   });
   const values = given.standard ? { ...STANDARD, ...given } : given;
   if (values.help) throw new Error(USAGE);
   if (values.compare && values.publish) throw new Error('--compare has no rows to publish');
+  if (values.calls !== undefined && values.publish) {
+    throw new Error('--publish replaces all kinds of call, so it takes no --calls');
+  }
   if (values.image && values.ours !== undefined) throw new Error('give --image or --ours');
   if (values.standard && [values.newest, values.tool].some((file) => !existsSync(file ?? ''))) {
     throw new Error(
@@ -89,6 +96,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     warmup: numberOf(values.warmup ?? '1'),
     tool: values.tool ?? 'benchmark',
     scenarios: scenariosOf(values.workloads),
+    callKinds: callKindsOf(values.calls),
     memberCounts: members === 'none' ? [] : members.split(',').map(numberOf),
     experiments: experimentsOf(values.experiments),
     systems: chosenSystems(
@@ -130,6 +138,13 @@ function scenariosOf(names: string | undefined): readonly Scenario[] {
   const unknown = wanted?.find((name) => SCENARIOS.every((scenario) => scenario.name !== name));
   if (unknown !== undefined) throw new Error(`no workload ${unknown}\n\n${USAGE}`);
   return SCENARIOS.filter(({ name }) => wanted?.includes(name) ?? true);
+}
+
+function callKindsOf(pattern = ''): readonly CallKind[] {
+  const kinds = CALL_KINDS.filter(({ name }) => new RegExp(pattern).test(name));
+  if (kinds.length > 0) return kinds;
+  const names = CALL_KINDS.map(({ name }) => name);
+  throw new Error([`no kind of call matches ${pattern}; the kinds are:`, ...names].join('\n  '));
 }
 
 function chosenSystems(
