@@ -54,7 +54,7 @@ export const COMPACTION_HASHES_MAX = 10;
  */
 export const VALUE_CACHE_BYTES: number = 32 << 20;
 
-/** Slots of the value cache, a power of two; a slot costs 24 bytes. */
+/** Slots of the value cache, a power of two; a slot costs 56 bytes. */
 export const VALUE_CACHE_SLOTS: number = 1 << 16;
 
 /** Values above this many bytes are not cached: RocksDB's own cost no longer dominates for them. */

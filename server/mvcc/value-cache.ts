@@ -1,10 +1,12 @@
 // Caches recently written or read KeyValues so that hot keys do not reach the backend. The table is
 // direct-mapped by revision: a newer value overwrites its slot, and consecutive revisions get
 // different slots. Written values are stored as bytes (written-values.ts), since most are never
-// read. Read values are retained as returned, and a ring of slots evicts them in FIFO order to
-// bound their size.
+// read. A value that is read again soon (recent-reads.ts) is retained as an object, and a ring of
+// slots evicts those in FIFO order. An evicted object stays in memory until a full collection.
 
+import { Slab } from '../../lib/base/slab.ts';
 import { VALUE_CACHE_ITEM_BYTES_MAX, VALUE_CACHE_SLOTS } from './limits.ts';
+import { RecentReads } from './recent-reads.ts';
 import { NO_PLACE, WrittenValues } from './written-values.ts';
 
 /** No encoded KeyValue is smaller. */
@@ -17,7 +19,10 @@ export class ValueCache {
   readonly #subs: Uint32Array;
   /** Values that were read. */
   readonly #values: (Uint8Array | undefined)[];
-  /** Values that were written and not read yet: where they are, and how long. */
+  /** Holds their bytes, since the value of a read may be a view of a much larger buffer. */
+  readonly #slab: Slab = new Slab();
+  readonly #recent: RecentReads;
+  /** Values that were written: where they are, and how long. */
   readonly #written: WrittenValues;
   readonly #places: Float64Array;
   readonly #lengths: Uint32Array;
@@ -36,6 +41,7 @@ export class ValueCache {
     this.#mains = new Float64Array(this.#slots);
     this.#subs = new Uint32Array(this.#slots);
     this.#values = new Array(this.#slots).fill(undefined);
+    this.#recent = new RecentReads(this.#slots, this.#budgetBytes);
     this.#written = new WrittenValues(budgetBytes >>> 1);
     this.#places = new Float64Array(this.#slots).fill(NO_PLACE);
     this.#lengths = new Uint32Array(this.#slots);
@@ -51,12 +57,13 @@ export class ValueCache {
   get(main: number, sub: number): Uint8Array | undefined {
     const slot = slotOf(main, sub, this.#slots);
     if (this.#mains[slot] !== main || this.#subs[slot] !== sub) return undefined;
-    return this.#values[slot] ?? this.#firstRead(slot);
+    return this.#values[slot] ?? this.#readWritten(slot);
   }
 
-  /** Remembers a value that was read; it must not change afterwards. */
+  /** Notes a value that was read from the backend, and retains a copy if the read is a repeat. */
   addRead(main: number, sub: number, value: Uint8Array): void {
     if (value.length > VALUE_CACHE_ITEM_BYTES_MAX || this.#budgetBytes === 0) return;
+    if (!this.#recent.note(slotOf(main, sub, this.#slots), main, value.length)) return;
     const slot = this.#claim(main, sub);
     this.#places[slot] = NO_PLACE;
     this.#keep(slot, value);
@@ -93,15 +100,15 @@ export class ValueCache {
     return slot;
   }
 
-  /** Retains the copy, because a value read once is likely to be read again. */
-  #firstRead(slot: number): Uint8Array | undefined {
+  #readWritten(slot: number): Uint8Array | undefined {
     const value = this.#written.copy(this.#places[slot] as number, this.#lengths[slot] as number);
-    if (value !== undefined) this.#keep(slot, value);
+    if (value === undefined) return undefined;
+    if (this.#recent.note(slot, this.#mains[slot] as number, value.length)) this.#keep(slot, value);
     return value;
   }
 
   #keep(slot: number, value: Uint8Array): void {
-    this.#values[slot] = value;
+    this.#values[slot] = this.#slab.copy(value);
     this.#bytes += value.length;
     // Marked first: when the ring is full, the oldest position may be of this very slot.
     this.#order[slot] = this.#head;
