@@ -5,6 +5,7 @@ import type { RevisionRecord } from '../../../../lib/base/backend.ts';
 import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { memoryBudgetOf } from '../../../../lib/base/memory-budget.ts';
 import { RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
+import { copyToSlab } from '../../../../lib/base/slab.ts';
 import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import { Block, type BlockEntry, spans } from '../../blocks/block.ts';
@@ -69,8 +70,11 @@ function takeValues(kept: KeptBlock, places: readonly number[], request: ManyReq
     usedBytes += block.start(i + 1) - block.start(i);
   }
   kept.leftCount -= places.length;
-  // A cached view would keep the unused rest of the block in memory.
-  if ((isRun ? DENSE_BLOCK_FACTOR : 2) * usedBytes >= block.payloadBytes) kept.isShared = true;
+  // A view would keep the unused rest of the block in memory. And the blocks of scattered reads are
+  // kept for seconds, after which only a full collection frees one that has views.
+  const isScattered = places.length === 1 && block.count > 1;
+  const isMostlyUsed = (isRun ? DENSE_BLOCK_FACTOR : 2) * usedBytes >= block.payloadBytes;
+  if (isMostlyUsed && !isScattered) kept.isShared = true;
   else for (const place of places) request.copied.push(place);
   return kept;
 }
@@ -136,7 +140,7 @@ export class BlockReader {
     }
     const { block } = this.#recent;
     const i = block.indexOf(main, sub, tombstone);
-    return i < 0 ? undefined : block.value(i).slice();
+    return i < 0 ? undefined : copyToSlab(block.value(i));
   }
 
   getMany(

@@ -62,8 +62,8 @@ it('keeps no more than the ceiling of loaded values', () => {
   expect(peakBytes()).toBeLessThan(1.25 * memoryBudgetOf(0).loadedBytes);
 });
 
-it('frees the blocks of a list that has ended', async () => {
-  const { order, list, wrongOf, heldBytes } = open(9000, 300);
+it.each([300, 8000])('frees the blocks of an ended list of values of %i bytes', async (size) => {
+  const { order, list, wrongOf, heldBytes } = open(9000, size);
   const mains = order.slice(0, 1000);
   const values = list(mains);
   const before = heldBytes();
