@@ -1,7 +1,7 @@
 // Runs a large read-only transaction in steps: first the comparisons, then each range of the chosen
 // branch. All reads use the starting revision, so the result equals that of `readTxn` at the start.
 
-import type { TxnRequest } from '../../lib/proto/gen/rpc.ts';
+import type { RangeRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { CompareJob } from './compare.ts';
 import { checkResponseSize, RangeJob } from './range-job.ts';
@@ -11,8 +11,9 @@ import { checkRangeRevision } from './txn.ts';
 /** The chosen branch. */
 interface Branch {
   readonly succeeded: boolean;
-  /** One per operation; undefined for an empty operation. */
-  readonly ranges: readonly (RangeJob | undefined)[];
+  readonly ops: readonly RequestOp[];
+  /** One per operation. That of a single key begins in its turn, and so reuses pooled columns. */
+  readonly ranges: (RangeJob | undefined)[];
 }
 
 export class TxnJob {
@@ -28,6 +29,8 @@ export class TxnJob {
   #branch: Branch | undefined = undefined;
   /** Bytes of the responses. */
   #sizeBytes = 0;
+  /** Bytes in memory for the finished ranges. */
+  #finishedBytes = 0;
 
   /** Throws compacted or futureRev. */
   constructor(store: MvccStore, request: TxnRequest) {
@@ -45,9 +48,7 @@ export class TxnJob {
 
   /** Bytes in memory for the ranges of this transaction. */
   get heldBytes(): number {
-    let heldBytes = 0;
-    for (const range of this.#branch?.ranges ?? []) heldBytes += range?.heldBytes ?? 0;
-    return heldBytes;
+    return this.#finishedBytes + (this.#branch?.ranges[this.#responses.length]?.heldBytes ?? 0);
   }
 
   /** Returns the result once complete. Throws the errors of RangeJob and of the constructor. */
@@ -57,8 +58,7 @@ export class TxnJob {
       return undefined;
     }
     const { succeeded, ranges } = this.#branch;
-    if (this.#responses.length < ranges.length)
-      this.#read(ranges[this.#responses.length], spareBytes);
+    if (this.#responses.length < ranges.length) this.#read(this.#branch, spareBytes);
     if (this.#responses.length < ranges.length) return undefined;
     return { kind: 'txn', revision: this.#revision, succeeded, responses: this.#responses };
   }
@@ -98,22 +98,29 @@ export class TxnJob {
       if (requestRange !== undefined) checkRangeRevision(this.#store, requestRange, this.#revision);
     }
     const ranges = ops.map(({ requestRange }) =>
-      requestRange === undefined
-        ? undefined
-        : new RangeJob(this.#store, requestRange, { revision: this.#revision }),
+      requestRange?.rangeEnd.length ? this.#begin(requestRange) : undefined,
     );
-    this.#branch = { succeeded, ranges };
+    this.#branch = { succeeded, ops, ranges };
   }
 
-  #read(range: RangeJob | undefined, spareBytes: number): void {
-    if (range === undefined) {
+  #begin(request: RangeRequest): RangeJob {
+    return new RangeJob(this.#store, request, { revision: this.#revision });
+  }
+
+  #read({ ops, ranges }: Branch, spareBytes: number): void {
+    const next = this.#responses.length;
+    const request = ops[next]?.requestRange;
+    if (request === undefined) {
       this.#responses.push({ kind: 'empty' });
       return;
     }
+    ranges[next] ??= this.#begin(request);
+    const range = ranges[next];
     const result = range.step(Math.min(this.#store.streamedBytesMin, spareBytes) - this.#sizeBytes);
     checkResponseSize(this.#sizeBytes + range.sizeBytes);
     if (result === undefined) return;
     this.#sizeBytes += range.sizeBytes;
+    this.#finishedBytes += range.heldBytes;
     this.#responses.push(result);
     range.close();
   }
