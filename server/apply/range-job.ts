@@ -19,6 +19,7 @@ import {
   ROW_BYTES,
   SORT_SLICE_ROWS,
   STREAMED_BATCH_ROWS,
+  STREAMED_SELECT_ROWS,
   TOP_ROWS_MAX,
 } from './limits.ts';
 import {
@@ -242,7 +243,8 @@ export class RangeJob {
     const { count, sizeBytes } = this.#meter;
     const from = kvs.length;
     const fitting = Math.ceil((READ_SLICE_BYTES * count) / Math.max(1, sizeBytes));
-    const to = Math.min(count, from + Math.min(fitting, READ_SLICE_VALUES));
+    const rowsMax = this.#form === 'key' ? STREAMED_SELECT_ROWS : READ_SLICE_VALUES;
+    const to = Math.min(count, from + Math.min(fitting, rowsMax));
     if (this.#values !== undefined) this.#takeValues(this.#values, from, to);
     else if (sortSign(this.#request) === 0) this.#loadFrom(this.#columns, from, to);
     else this.#loadFrom(this.#gather(from, to), 0, to - from);

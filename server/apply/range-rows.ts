@@ -35,7 +35,8 @@ export function beginRangeSelect(
     isRepeated = false,
   }: { readonly now: RangeNow | undefined; readonly isRepeated?: boolean },
 ): SelectCursor {
-  const options = { ...selectOptions(request, !isRepeated), isResumed: now !== undefined };
+  const options = selectOptions(request, !isRepeated);
+  options.isResumed = now !== undefined;
   const isOfNow = options.revision <= 0;
   if (now !== undefined && isOfNow) options.revision = now.revision;
   if (!isRepeated) store.stats.ranges++;

@@ -8,7 +8,7 @@ import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { type RangeRequest, SortOrder, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { encodeKeyValueParts } from '../../lib/proto/hot.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
-import { sizeInt64, sizeUint32 } from '../../lib/proto/writer.ts';
+import { encodeKeyRow, keyRowSize } from '../mvcc/key-rows.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectOptions } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
@@ -22,6 +22,7 @@ export function selectOptions(request: RangeRequest, withTotal: boolean): Select
     limit: selectLimit(request),
     countOnly: request.countOnly,
     withTotal,
+    isResumed: false,
   };
 }
 
@@ -183,29 +184,13 @@ export function loadKeys(
   into: Uint8Array[],
 ): void {
   if (!store.isKept(columns.readRevision)) throw new EtcdError('compacted');
-  for (let i = from; i < to; i++) {
-    into.push(
-      encodeKeyValueParts(
-        store.keyView(columns.row[i] as number),
-        columns.create[i] as number,
-        columns.main[i] as number,
-        columns.version[i] as number,
-        EMPTY_BYTES,
-        0n,
-      ),
-    );
-  }
+  for (let i = from; i < to; i++) into.push(encodeKeyRow(store.index, columns, i));
 }
 
 /** The size of what `loadKeys` makes of row `i`. */
 export function sizeOfKey(store: MvccStore, columns: RevisionColumns, i: number): number {
   if (!store.isKept(columns.readRevision)) throw new EtcdError('compacted');
-  const { length } = store.keyView(columns.row[i] as number);
-  const numberBytes =
-    sizeInt64(columns.create[i] as number) +
-    sizeInt64(columns.main[i] as number) +
-    sizeInt64(columns.version[i] as number);
-  return (length === 0 ? 0 : 1 + sizeUint32(length) + length) + 3 + numberBytes;
+  return keyRowSize(store.index, columns, i);
 }
 
 /** Strips the value from a stored KeyValue, for a keys-only response. */

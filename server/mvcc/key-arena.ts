@@ -86,15 +86,31 @@ export class KeyArena {
   /** The key, maybe as a view of the arena: valid until it is freed, never to be changed. */
   view(ref: number): Uint8Array {
     const chunk = this.#open(ref);
+    if (this.#shared === 0) return chunk.subarray(this.#base, this.#base + this.#length);
+    const key = this.#joined.take(this.#length);
+    this.write(ref, key, 0);
+    return key;
+  }
+
+  lengthOf(ref: number): number {
+    this.#open(ref);
+    return this.#length;
+  }
+
+  /** Copies the key into `target`, from `start` on. */
+  write(ref: number, target: Uint8Array, start: number): void {
+    const chunk = this.#open(ref);
     const base = this.#base;
     const shared = this.#shared;
-    if (shared === 0) return chunk.subarray(base, base + this.#length);
-    const key = this.#joined.take(this.#length);
-    const prefix = this.#blocks.chunkOf(this.#prefix);
-    const at = offsetOf(this.#prefix) + PREFIX_HEAD_BYTES;
-    for (let i = 0; i < shared; i++) key[i] = prefix[at + i] as number;
-    for (let i = shared; i < key.length; i++) key[i] = chunk[base + i] as number;
-    return key;
+    const length = this.#length;
+    if (shared > 0) {
+      const prefix = this.#blocks.chunkOf(this.#prefix);
+      const at = offsetOf(this.#prefix) + PREFIX_HEAD_BYTES;
+      for (let i = 0; i < shared; i++) target[start + i] = prefix[at + i] as number;
+    }
+    // A view pays only for a long key, which is never stored as a suffix.
+    if (length - shared > SUFFIX_BYTES_MAX) target.set(chunk.subarray(base, base + length), start);
+    else for (let i = shared; i < length; i++) target[start + i] = chunk[base + i] as number;
   }
 
   /** A copy of the key. */

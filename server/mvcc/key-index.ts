@@ -88,6 +88,15 @@ export class KeyIndex {
     return this.#arena.view(this.#entries.keyRef(id));
   }
 
+  keyLength(id: number): number {
+    return this.#arena.lengthOf(this.#entries.keyRef(id));
+  }
+
+  /** Copies the key of a row into `target`, from `start` on. */
+  writeKey(id: number, target: Uint8Array, start: number): void {
+    this.#arena.write(this.#entries.keyRef(id), target, start);
+  }
+
   /** A copy of the key of a row. */
   keyCopy(id: number): Uint8Array {
     return this.#arena.copy(this.#entries.keyRef(id));

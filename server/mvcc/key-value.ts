@@ -6,7 +6,7 @@ import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { Slab } from '../../lib/base/slab.ts';
 import { VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX } from './limits.ts';
 
-const TAG_KEY = 0x0a;
+export const TAG_KEY = 0x0a;
 const TAG_CREATE = 0x10;
 const TAG_MOD = 0x18;
 const TAG_VERSION = 0x20;
@@ -39,20 +39,12 @@ export class KeyValueWriter {
   ): Uint8Array {
     const sizeBytes =
       bytesFieldSize(key.length) +
-      3 +
-      varintSize(create) +
-      varintSize(mod) +
-      varintSize(version) +
+      revisionsSize(create, mod, version) +
       bytesFieldSize(value.length) +
       (lease === 0n ? 0 : 1 + lease64Size(lease));
     const bytes = this.#slab.take(sizeBytes);
     let at = writeBytesField(bytes, 0, TAG_KEY, key);
-    bytes[at] = TAG_CREATE;
-    at = writeVarint(bytes, at + 1, create);
-    bytes[at] = TAG_MOD;
-    at = writeVarint(bytes, at + 1, mod);
-    bytes[at] = TAG_VERSION;
-    at = writeVarint(bytes, at + 1, version);
+    at = writeRevisions(bytes, at, create, mod, version);
     at = writeBytesField(bytes, at, TAG_VALUE, value);
     if (lease !== 0n) {
       bytes[at] = TAG_LEASE;
@@ -232,7 +224,7 @@ function corrupt(what: string): CorruptRecordError {
   return new CorruptRecordError(`stored KeyValue has a bad ${what}`);
 }
 
-function bytesFieldSize(length: number): number {
+export function bytesFieldSize(length: number): number {
   return length === 0 ? 0 : 1 + varintSize(length) + length;
 }
 
@@ -265,6 +257,26 @@ export function writeVarint(bytes: Uint8Array, start: number, value: number): nu
   }
   bytes[at] = rest;
   return at + 1;
+}
+
+export function revisionsSize(create: number, mod: number, version: number): number {
+  return 3 + varintSize(create) + varintSize(mod) + varintSize(version);
+}
+
+/** Writes the three numbers of a live key, none of which is zero, and returns the next offset. */
+export function writeRevisions(
+  bytes: Uint8Array,
+  start: number,
+  create: number,
+  mod: number,
+  version: number,
+): number {
+  bytes[start] = TAG_CREATE;
+  let at = writeVarint(bytes, start + 1, create);
+  bytes[at] = TAG_MOD;
+  at = writeVarint(bytes, at + 1, mod);
+  bytes[at] = TAG_VERSION;
+  return writeVarint(bytes, at + 1, version);
 }
 
 function writeBytesField(
