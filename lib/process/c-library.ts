@@ -63,6 +63,11 @@ function loadLibrary(): CLibrary {
   if (process.platform !== 'linux') throw new Error('the C library is called on Linux only');
   const koffi = loadKoffi();
   const own = koffi.load(null);
+  let trim: ReturnType<typeof own.func> | undefined;
+  const findTrim = (): ReturnType<typeof own.func> => {
+    trim ??= own.func('int malloc_trim(size_t)');
+    return trim;
+  };
   return {
     socket: own.func('int socket(int, int, int)'),
     sendto: own.func('long sendto(int, const uint8_t *, size_t, int, const uint8_t *, uint32_t)'),
@@ -76,8 +81,8 @@ function loadLibrary(): CLibrary {
     execv: own.func('int execv(const char *, const char **)'),
     exit: own.func('void _exit(int)'),
     mallopt: (parameter, value) => own.func('int mallopt(int, int)')(parameter, value),
-    trim: () => own.func('int malloc_trim(size_t)')(0),
-    trimLater: (done) => own.func('int malloc_trim(size_t)').async(0, done),
+    trim: () => findTrim()(0),
+    trimLater: (done) => findTrim().async(0, done),
     errno: () => koffi.errno(),
   };
 }

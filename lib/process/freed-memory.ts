@@ -1,42 +1,49 @@
-// Returns freed memory to the system when a process nears its limit. glibc keeps the most that each
-// of its arenas has ever needed, which is hundreds of megabytes once RocksDB compresses.
+// Returns freed memory to the system: at intervals, and at once when a process nears its limit.
+// glibc keeps the most that each arena has ever needed, which can be hundreds of megabytes.
 
 import { cLibrary } from './c-library.ts';
 import { residentBytes } from './garbage.ts';
 import {
   GROWTH_BYTES_PER_MS,
   TIGHT_MEMORY_FRACTION,
-  TRIM_POLL_MS_MAX,
+  TRIM_INTERVAL_MS,
   TRIM_POLL_MS_MIN,
   TRIM_STEP_FRACTION,
 } from './limits.ts';
 import { setTimeout } from './real-timers.ts';
 
-/** Decides when. Returned pages cost a fault when they are used again, so not without need. */
+/** Decides when. Returned pages cost a fault when they are used again, so not often. */
 export class TrimPace {
   readonly #limitBytes: number;
   /** The smallest size since the last trim began. */
   #leastBytes = 0;
+  /** The sum of the pauses since then. */
+  #pausedMs = 0;
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes;
   }
 
-  /** A process whose memory is all in use is trimmed again only after it has grown. */
+  /** A process whose memory is all in use is trimmed early only after it has grown. */
   isDue(sizeBytes: number): boolean {
     const leastBytes = Math.min(this.#leastBytes, sizeBytes);
-    const isDue =
+    const isTight =
       sizeBytes >= TIGHT_MEMORY_FRACTION * this.#limitBytes &&
       sizeBytes >= leastBytes + TRIM_STEP_FRACTION * this.#limitBytes &&
       sizeBytes < Infinity;
+    const isDue = isTight || this.#pausedMs >= TRIM_INTERVAL_MS;
+    if (isDue) this.#pausedMs = 0;
     this.#leastBytes = isDue ? sizeBytes : leastBytes;
     return isDue;
   }
 
-  /** The time in which the process cannot grow far beyond the size for a trim. */
+  /** Begins a pause, in which the process cannot grow far beyond the size for a trim. */
   pauseMs(sizeBytes: number): number {
     const roomBytes = TIGHT_MEMORY_FRACTION * this.#limitBytes - sizeBytes;
-    return Math.min(Math.max(TRIM_POLL_MS_MIN, roomBytes / GROWTH_BYTES_PER_MS), TRIM_POLL_MS_MAX);
+    const safeMs = Math.max(TRIM_POLL_MS_MIN, roomBytes / GROWTH_BYTES_PER_MS);
+    const pauseMs = Math.min(safeMs, TRIM_INTERVAL_MS);
+    this.#pausedMs += pauseMs;
+    return pauseMs;
   }
 }
 

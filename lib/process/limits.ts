@@ -20,13 +20,15 @@ export const TIMER_EARLY_MS_MAX = 2;
 /** Interval between checks for unused buffers. The network delivers up to 10 MB in this time. */
 export const GARBAGE_POLL_MS = 20;
 
-/** Below this part of the memory limit, unused memory is not worth a full collection or a trim. */
+/** Below this part of the memory limit, no full collection or early trim is worth its cost. */
 export const TIGHT_MEMORY_FRACTION = 0.75;
 
-/** How fast RocksDB's threads can allocate, and the bounds of the pause between two checks. */
+/** How fast RocksDB's threads can allocate, and the shortest pause between two checks. */
 export const GROWTH_BYTES_PER_MS = 1_000_000;
 export const TRIM_POLL_MS_MIN = 50;
-export const TRIM_POLL_MS_MAX = 10_000;
+
+/** Freed memory is returned this often, far from the limit too. */
+export const TRIM_INTERVAL_MS = 10_000;
 
 /** The part of the limit by which a process grows between two trims. */
 export const TRIM_STEP_FRACTION: number = 1 / 32;

@@ -1,4 +1,4 @@
-// Goal: a process near its limit gives freed memory back, and others pay nothing. A failure means a
+// Goal: a process gives freed memory back, at once if it is near its limit. A failure means a
 // large store that is killed for memory that it does not use.
 import { expect, it } from 'vitest';
 import { TrimPace } from '../../../lib/process/freed-memory.ts';
@@ -15,6 +15,13 @@ it('trims near the limit, and again only after growth', () => {
     50, 105, 50,
   ]);
   expect(new TrimPace(Infinity).pauseMs(MIB)).toBe(10_000);
+});
+
+it('trims every ten seconds far from the limit', () => {
+  const pace = new TrimPace(4e9);
+  const polls = Array.from({ length: 12 }, () => (pace.isDue(1e9) ? 'trim' : pace.pauseMs(1e9)));
+  const round = [2000, 2000, 2000, 2000, 2000, 'trim'];
+  expect(polls).toEqual([...round, ...round]);
 });
 
 it.runIf(process.platform === 'linux')('returns what the allocator has kept', async () => {
