@@ -6,8 +6,8 @@ export const SMALL_HEAP_BYTES_MAX: number = 128 << 20;
 /** Lets a 20 MB heap allocate the 64 MB of buffers after which V8 collects anyway. */
 export const SMALL_HEAP_GROWTH_PERCENT = 400;
 
-/** V8's limit is half the container's. A container below 1 GiB has no memory to spare. */
-export const HEAP_LIMIT_BYTES_MIN: number = 512 << 20;
+/** V8's limit is half the container's. A container below 512 MiB has no memory to spare. */
+export const HEAP_LIMIT_BYTES_MIN: number = 256 << 20;
 
 /** Interval between heap checks. A burst of watchers adds about 70 MB a second. */
 export const HEAP_POLL_MS = 500;
