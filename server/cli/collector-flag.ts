@@ -12,7 +12,6 @@
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { MemoryBudget } from '../../lib/base/memory-budget.ts';
-import { keepToBudget } from '../../lib/process/memory-tuning.ts';
 import { setInterval } from '../../lib/process/real-timers.ts';
 import {
   HEAP_LIMIT_BYTES_MIN,
@@ -21,10 +20,8 @@ import {
   SMALL_HEAP_GROWTH_PERCENT,
 } from './limits.ts';
 
-/** To be called before there is anything to collect. */
 export function setCollectorFlag(budget: MemoryBudget): void {
   setFlagsFromString('--no-parallel-scavenge');
-  keepToBudget(budget);
   // 0 leaves it to V8.
   let percent = 0;
   setInterval(() => {

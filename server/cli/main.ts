@@ -2,6 +2,7 @@
 // member or exits.
 
 import type { Logger } from '../../lib/base/logger.ts';
+import { keepToBudget } from '../../lib/process/memory-tuning.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { runMain } from '../../lib/process/run-main.ts';
 import type { LogNote } from '../config/config-error.ts';
@@ -38,10 +39,13 @@ async function main(): Promise<void> {
   try {
     // Loaded lazily, so that --version and flag errors do not need the server's native code.
     const { serve } = await withStoreAddon(() => import('./serve-process.ts'));
-    // After loading: once a flag has changed, V8 rejects the code cache of Node's own modules.
-    setCollectorFlag(findMemoryBudget(outcome.config));
-    setCompilerFlags();
+    // Flags are set as late as possible. Once one has changed, V8 rejects the code cache of Node's
+    // own modules, also in new threads. And the code of a start is not worth optimising.
+    const budget = findMemoryBudget(outcome.config);
+    keepToBudget(budget);
     await serve(outcome.config, logging);
+    setCollectorFlag(budget);
+    setCompilerFlags();
   } catch (error) {
     fail(logger, 'failed to start etcd', error);
   }
