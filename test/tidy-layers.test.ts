@@ -14,7 +14,7 @@ const LAYERS: Readonly<Record<string, string>> = {
   'server/storage/': `file-system.ts node-file-system.ts wal/ snap/ limits.ts blocks/ bbolt/ rocks/
     * scrub/ memory/ store-replacement.ts`,
   'server/storage/rocks/': `* writeback/ generations/ records/ opening/ bulk/ transfer/ replacer.ts
-    compression-watch.ts rocks-backend.ts snapshots/ offline/`,
+    compression-watch.ts flush-watch.ts rocks-backend.ts snapshots/ offline/`,
 };
 
 const FOLDERS = Object.entries(LAYERS).map(([folder, row]) => ({

@@ -242,6 +242,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   await recordFormat(paths.rocks, logger);
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
   if (options.compression === 'auto') backend.watchCompression(options.wal.onFatal);
+  backend.watchFlushes(options.wal.onFatal);
   const spareBytes = (): Promise<number> =>
     scratchBytes(paths.snap, options.keepsReserve === true ? backend : undefined);
   return {

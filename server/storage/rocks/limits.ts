@@ -314,3 +314,13 @@ export const ELF_NOTES_BYTES = 4096;
 
 /** A compaction that has no work under way for this long may be waiting for a lost flush. */
 export const LOST_FLUSH_POLL_MS = 250;
+
+/** A memtable of this size is flushed if less than that was written in the last interval. */
+export const EARLY_FLUSH_BYTES: number = 16 * 1024 * 1024;
+export const FLUSH_WATCH_MS = 10_000;
+
+/** Early flushes make 64 tables of a store of this size. */
+export const EARLY_FLUSH_STORE_BYTES_MAX: number = 1024 * 1024 * 1024;
+
+/** The free space, in flushes, at which an optional flush leaves the reserve of such a store. */
+export const ROOMY_FLUSHES = 16;

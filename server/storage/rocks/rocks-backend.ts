@@ -25,6 +25,7 @@ import { kindOf, Sweeps } from './bulk/sweeps.ts';
 import { BackendView } from './bulk/view.ts';
 import { CompressionWatch } from './compression-watch.ts';
 import { GenerationBuildError } from './errors.ts';
+import { FlushWatch } from './flush-watch.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
 import { Garbage } from './generations/garbage.ts';
 import type { Generation } from './generations/generation.ts';
@@ -77,6 +78,7 @@ export class RocksBackend implements Backend {
   readonly replacer: Replacer;
   readonly garbage: Garbage;
   #compressionWatch: CompressionWatch | undefined = undefined;
+  #flushWatch: FlushWatch | undefined = undefined;
   #isSizeInUse = false;
   #closing: Promise<void> | undefined;
 
@@ -161,6 +163,7 @@ export class RocksBackend implements Backend {
     state.lastSub = sub;
     this.#staged.put(main, sub, tombstone, value);
     this.#compressionWatch?.onWritten(value);
+    this.#flushWatch?.onWritten(value.length);
     state.accounting.addRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
@@ -385,6 +388,11 @@ export class RocksBackend implements Backend {
   /** From now on the store is compressed once that pays. */
   watchCompression(onFatal: (error: Error) => void): void {
     this.#compressionWatch = new CompressionWatch(this, this.#logger, onFatal);
+  }
+
+  /** From now on the flushes adapt to the load and to the free space. */
+  watchFlushes(onFatal: (error: Error) => void): void {
+    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, onFatal);
   }
 
   get hasCheckpoint(): boolean {

@@ -3,7 +3,7 @@
 import native, { type Columns, type External } from '@nxtedition/rocksdb/binding.js';
 import { GenerationBuildError } from '../errors.ts';
 import type { Generation } from './generation.ts';
-import { canCompact, compactRange, setOptions } from './native-compaction.ts';
+import { canCompact, compactRange, requestFlush, setOptions } from './native-compaction.ts';
 import { stepOptionsOf } from './tuning.ts';
 
 export class Compactor {
@@ -36,6 +36,14 @@ export class Compactor {
       this.#generation.noteFailure(error);
       throw error;
     }
+  }
+
+  /** Requests a flush. False if the addon cannot, or the store is closing. */
+  async flush(): Promise<boolean> {
+    await this.limitSteps();
+    if (this.#stopped.signal.aborted || !canCompact()) return false;
+    await this.#generation.borrowers.track(requestFlush(this.#db, this.#columns));
+    return true;
   }
 
   /** Sets the limit, the first time that it is called. */

@@ -359,6 +359,13 @@ export class Generation {
     this.files.tables.wake();
   }
 
+  /** Requests a flush before the memtable is full, if the addon can. */
+  async flush(): Promise<void> {
+    if (!(await this.compactor.flush())) return;
+    this.#revisionBytes = 0;
+    this.files.tables.wake();
+  }
+
   #flushMeta(): void {
     this.#revisionBytes = 0;
     void this.compactor.limitSteps();

@@ -75,6 +75,12 @@ export async function setOptions(db: External, columns: Columns, text: string): 
   await callsOn(db, columns, 'default').setOptions(text);
 }
 
+/** Requests a flush of both columns, without waiting for it. */
+export async function requestFlush(db: External, columns: Columns): Promise<void> {
+  await callsOn(db, columns, 'default').flush();
+  await callsOn(db, columns, 'meta').flush();
+}
+
 function cancelAll(): void {
   for (const canceled of RUNNING) canceled.fill(1);
 }

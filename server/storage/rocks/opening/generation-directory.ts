@@ -66,7 +66,7 @@ export interface OpenHooks {
 export class GenerationDirectory {
   readonly path: string;
   readonly #logger: Logger;
-  readonly #flushBytes: number;
+  readonly flushBytes: number;
   readonly #compression: StoreCompression;
   #liveNumber: number;
   /** The number of the most recently created generation. */
@@ -76,7 +76,7 @@ export class GenerationDirectory {
 
   private constructor(directory: string, logger: Logger, found: Found, hooks: OpenHooks) {
     this.path = directory;
-    this.#flushBytes = hooks.flushBytes;
+    this.flushBytes = hooks.flushBytes;
     this.#compression = hooks.compression;
     this.#logger = logger;
     this.#liveNumber = found.liveNumber;
@@ -119,8 +119,8 @@ export class GenerationDirectory {
       // Small flushes turn that compression off, so the copy could need more room, not less.
       const keepsTuning = isCompressed || purpose === 'copy';
       const flushBytes = keepsTuning
-        ? this.#flushBytes
-        : flushBytesWithin(await diskSpaceOf(directory), this.#flushBytes);
+        ? this.flushBytes
+        : flushBytesWithin(await diskSpaceOf(directory), this.flushBytes);
       return await Generation.create(directory, flushBytes, isCompressed);
     } catch (error) {
       await rm(directory, { recursive: true, force: true });
@@ -155,7 +155,7 @@ export class GenerationDirectory {
 
   /** Opens files that this process has just taken from the live generation. */
   openClone(directory: string): Promise<Generation> {
-    return Generation.open(directory, this.#flushBytes, this.#isCompressed(directory));
+    return Generation.open(directory, this.flushBytes, this.#isCompressed(directory));
   }
 
   /** Makes a generation the live one, durably. It must be synced. */
@@ -202,7 +202,7 @@ export class GenerationDirectory {
     if (verdict.kind === 'early') await this.#endEarly(directory, verdict);
     if (verdict.kind === 'none') await makeDirectories(this.path, 0o700);
     const open = verdict.kind === 'none' ? Generation.create : Generation.open;
-    const opening = open(directory, this.#flushBytes, this.#isCompressed(directory));
+    const opening = open(directory, this.flushBytes, this.#isCompressed(directory));
     meanwhile?.(directory);
     const live = await opening.catch((cause: unknown) => {
       throw isLocked(cause) ? lockedError(this.path, cause) : cause;

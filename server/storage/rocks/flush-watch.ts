@@ -1,0 +1,74 @@
+// Adapts a member's flushes, some seconds after writes and only while its disk has room. A store
+// that is written slowly flushes early, which frees its memtable. One that got small files on a
+// nearly full disk is reopened with the usual ones.
+
+import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
+import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
+import { setTimeout } from '../../../lib/process/real-timers.ts';
+import type { WatchedStore } from './compression-watch.ts';
+import { StoreFatalError } from './errors.ts';
+import {
+  EARLY_FLUSH_BYTES,
+  EARLY_FLUSH_STORE_BYTES_MAX,
+  FLUSH_WATCH_MS,
+  REOPEN_TRIES,
+  ROOMY_FLUSHES,
+} from './limits.ts';
+
+export class FlushWatch {
+  readonly #store: WatchedStore;
+  /** The size of a flush that a start would choose. */
+  readonly #flushBytes: number;
+  readonly #onFatal: (error: Error) => void;
+  /** Bytes written since the last check. */
+  #writtenBytes = 0;
+  #isPlanned = false;
+  #failures = 0;
+
+  constructor(store: WatchedStore, flushBytes: number, onFatal: (error: Error) => void) {
+    this.#store = store;
+    this.#flushBytes = flushBytes;
+    this.#onFatal = onFatal;
+  }
+
+  onWritten(sizeBytes: number): void {
+    this.#writtenBytes += sizeBytes;
+    if (!this.#isPlanned) this.#plan();
+  }
+
+  /** Never rejects. */
+  async check(): Promise<void> {
+    const isBusy = this.#writtenBytes >= EARLY_FLUSH_BYTES;
+    this.#writtenBytes = 0;
+    this.#isPlanned = false;
+    if (isBusy) this.#plan();
+    if (this.#dueStep(isBusy) === undefined) return;
+    const space = await diskSpaceOf(this.#store.liveGeneration.path).catch(() => undefined);
+    if (space === undefined || space.freeBytes < ROOMY_FLUSHES * this.#flushBytes) return;
+    const step = this.#dueStep(isBusy);
+    try {
+      if (step === 'flush') await this.#store.liveGeneration.flush();
+      if (step === 'reopen') await this.#store.replacer.reopenLive();
+    } catch (error) {
+      if (error instanceof StoreFatalError) this.#onFatal(error);
+      this.#failures++;
+    }
+  }
+
+  #plan(): void {
+    this.#isPlanned = true;
+    setTimeout(() => void this.check(), FLUSH_WATCH_MS).unref();
+  }
+
+  #dueStep(isBusy: boolean): 'flush' | 'reopen' | undefined {
+    const store = this.#store;
+    if (store.replacer.isChanging || this.#failures >= REOPEN_TRIES) return undefined;
+    const { flushBytes, state } = store.liveGeneration;
+    if (state.isFlushing()) return undefined;
+    if (flushBytes < this.#flushBytes) return 'reopen';
+    // A smaller memtable is not worth it, and a large store would get too many tables.
+    const pays =
+      flushBytes === FLUSH_BYTES_MAX && store.sizeInUseBytes() < EARLY_FLUSH_STORE_BYTES_MAX;
+    return pays && !isBusy && state.memtableBytes() >= EARLY_FLUSH_BYTES ? 'flush' : undefined;
+  }
+}

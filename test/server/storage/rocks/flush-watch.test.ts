@@ -1,0 +1,72 @@
+// A real store, on a disk whose free space the test chooses. A failure means memory or small files
+// that outlast their cause, or a flush on a disk that has no room for one.
+
+import { expect, it, vi } from 'vitest';
+import { FlushWatch } from '../../../../server/storage/rocks/flush-watch.ts';
+import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
+import { until } from '../../../support/until.ts';
+import { openStore } from './temporary-store.ts';
+
+const MIB = 2 ** 20;
+const space = { freeBytes: 0, totalBytes: 8192 * MIB };
+
+vi.mock('../../../../lib/process/disk-space.ts', async (original) => ({
+  ...(await original<object>()),
+  diskSpaceOf: async () => space,
+}));
+
+async function watched() {
+  const store = await openStore();
+  const watch = new FlushWatch(store, 64 * MIB, (error) => expect.fail(error.message));
+  let main = 1;
+  const write = (count: number) => {
+    for (let i = 0; i < count; i++) {
+      store.putRevision(++main, 0, false, Buffer.alloc(MIB, main));
+      store.commit();
+    }
+    watch.onWritten(count * MIB);
+  };
+  const checkWith = (freeMib: number) => {
+    space.freeBytes = freeMib * MIB;
+    return watch.check();
+  };
+  return { store, write, checkWith };
+}
+
+it.runIf(canCompact())(
+  'flushes early only a large memtable of a quiet store with room',
+  async () => {
+    const { store, write, checkWith } = await watched();
+    const flush = vi.spyOn(store.liveGeneration, 'flush');
+    write(4);
+    await checkWith(4000);
+    write(16);
+    await checkWith(4000);
+    await checkWith(1000);
+    expect(flush).not.toHaveBeenCalled();
+    await checkWith(4000);
+    await until('the flush', () => store.liveGeneration.state.memtableBytes() < MIB);
+    expect(store.getRevision(21, 0)[0]).toBe(21);
+  },
+);
+
+it('ends the small files of a snapshot once the disk has room', async () => {
+  const { store, write, checkWith } = await watched();
+  await checkWith(230);
+  await store.replacer.replaceWith(() => store.replacer.build(async () => undefined));
+  write(1);
+  await checkWith(1000);
+  expect(store.liveGeneration.flushBytes).toBe(4 * MIB);
+  await checkWith(1024);
+  expect([store.liveGeneration.flushBytes, store.getRevision(2, 0)[0]]).toEqual([64 * MIB, 2]);
+});
+
+it('leaves a closed store alone', async () => {
+  const { store, write, checkWith } = await watched();
+  const flush = vi.spyOn(store.liveGeneration, 'flush');
+  write(20);
+  await checkWith(4000);
+  await store.close();
+  await checkWith(4000);
+  expect(flush).not.toHaveBeenCalled();
+});
