@@ -23,6 +23,7 @@ import { runAccepts, runFirstRequest, runQuiet } from './quiet-members.ts';
 import { runRequests, type Side } from './requests.ts';
 import type { Emit } from './samples.ts';
 import { LAYER_SCENARIOS } from './scenarios.ts';
+import { runSmallShare } from './small-share.ts';
 
 export interface Experiment {
   readonly row: string;
@@ -150,6 +151,14 @@ export const EXPERIMENTS: readonly Experiment[] = [
     isOnce: true,
     isPublishedWhole: true,
     run: { together: (sides, { callKinds }, percent) => runCallCosts(sides, callKinds, percent) },
+  },
+  {
+    row: 'small-share',
+    section: 'New members with a CPU limit',
+    about: 'three members with SIZEm each, 50 puts/s of 1 KB',
+    size: 200,
+    isPublishedWhole: true,
+    run: { together: (sides, _, millicores) => runSmallShare(sides, millicores) },
   },
   {
     row: 'first-puts',

@@ -34,7 +34,7 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
 const STANDARD = {
   rounds: '3',
   experiments: [
-    'kubernetes,everyday,call-costs',
+    'kubernetes,everyday,call-costs,small-share',
     'tool-put-split,tool-get-split,tool-put-features,tool-put-large,tool-put-lone',
     'tool-list,tool-list-scattered',
   ].join(),
