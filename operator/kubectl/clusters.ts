@@ -3,7 +3,7 @@ import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import { decodeCluster, decodeMember } from '../kube/decode.ts';
-import type { Workplace } from './workplace.ts';
+import type { Workplace } from './command-context.ts';
 
 export async function findClusters(workplace: Workplace): Promise<readonly EtcdCluster[]> {
   return (await workplace.list(workplace.own('etcdclusters'))).map(decodeCluster);

@@ -1,7 +1,7 @@
 // Wraps a plugin command with a connection to the API server, which is closed at the end.
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
-import { Workplace } from './workplace.ts';
+import { Workplace } from './command-context.ts';
 
 type Work = (workplace: Workplace, invocation: Invocation) => Promise<void>;
 

@@ -10,11 +10,11 @@ import { callerSecretOf } from '../api/tls.ts';
 import { compareVersions } from '../api/versions.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { serveConsole, type Upstream } from './console-proxy.ts';
 import { secretAt } from './etcdctl.ts';
 import { forwardPorts } from './port-forwards.ts';
 import { ROLL_FLAGS, roll } from './restart.ts';
-import type { Workplace } from './workplace.ts';
 
 const FLAG = '--listen-console-urls=';
 const DEFAULT_PORT = '2390';

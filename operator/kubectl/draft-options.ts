@@ -4,7 +4,7 @@ import { ETCD_FLAGS } from '../api/gen/etcd-flags.ts';
 import { EXTRA_ARG_LENGTH_MAX } from '../api/limits.ts';
 import type { Json } from '../kube/decode.ts';
 import { type Drafting, lose } from './drafting.ts';
-import { fateOf } from './setting-fates.ts';
+import { fateOf } from './takeover-settings.ts';
 
 export const JWT_FOLDER = '/etc/etcd-jwt';
 

@@ -15,8 +15,8 @@ import { callerSecretOf, encryptionOf } from '../api/tls.ts';
 import { listAt, recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { forwardPorts } from './port-forwards.ts';
-import type { Workplace } from './workplace.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

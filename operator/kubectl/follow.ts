@@ -11,8 +11,8 @@ import { findCondition } from '../api/conditions.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { KubeError } from '../kube/kube-error.ts';
 import { findCluster } from './clusters.ts';
+import type { Workplace } from './command-context.ts';
 import { POLL_MS } from './limits.ts';
-import type { Workplace } from './workplace.ts';
 
 export const WAIT_FLAGS: readonly FlagSpec[] = [
   { name: 'wait', kind: 'bool', initial: 'true', usage: 'wait until it is done' },

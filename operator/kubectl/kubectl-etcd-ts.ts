@@ -4,6 +4,7 @@ import type { Command } from '../../lib/command-line/command.ts';
 import { COMPLETE } from '../../lib/command-line/completions.ts';
 import { runProgram } from '../../lib/command-line/program.ts';
 import { runMain } from '../../lib/process/run-main.ts';
+import { WORKPLACE_FLAGS } from './command-context.ts';
 import { completionCommand } from './completion.ts';
 import { consoleCommand } from './console.ts';
 import { runCommand, shellCommand } from './etcdctl.ts';
@@ -17,7 +18,6 @@ import { restartCommand } from './restart.ts';
 import { rollBackCommand } from './roll-back.ts';
 import { statusCommand } from './status.ts';
 import { takeoverCommand } from './takeover.ts';
-import { WORKPLACE_FLAGS } from './workplace.ts';
 
 const NAME = 'etcd-ts';
 

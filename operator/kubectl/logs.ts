@@ -7,8 +7,8 @@ import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { podsOf } from './pods.ts';
-import type { Workplace } from './workplace.ts';
 
 export const logsCommand: Command = command(
   {

@@ -11,10 +11,10 @@ import { compareSuccessors, type Successor } from '../api/successor.ts';
 import { KubeError } from '../kube/kube-error.ts';
 import { findCluster, findMember } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { runEtcdctl, runEtcdctlAtLeader } from './etcdctl.ts';
 import { failure } from './follow.ts';
 import { uninterrupted } from './uninterrupted.ts';
-import type { Workplace } from './workplace.ts';
 
 export const moveLeaderCommand: Command = command(
   {

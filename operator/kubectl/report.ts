@@ -12,9 +12,9 @@ import { LABEL_CLUSTER } from '../api/labels.ts';
 import { isJson, type Json, recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { REPORT_LINES } from './limits.ts';
 import { logOf, podNames } from './logs.ts';
-import type { Workplace } from './workplace.ts';
 
 const LEFT_OUT = '(left out)';
 /** This annotation repeats the whole object, including its values. */

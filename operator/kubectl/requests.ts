@@ -9,7 +9,7 @@ import { ROTATION_ABORTED } from '../api/tls.ts';
 import { recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
-import type { Workplace } from './workplace.ts';
+import type { Workplace } from './command-context.ts';
 
 export const backupCommand: Command = command(
   {

@@ -19,9 +19,9 @@ import { parseTime } from '../api/time.ts';
 import { listAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { Follower, failure, progressOf, WAIT_FLAGS } from './follow.ts';
 import { annotate } from './requests.ts';
-import type { Workplace } from './workplace.ts';
 
 export const restoreCommand: Command = command(
   {

@@ -11,8 +11,8 @@ import { ANNOTATION_IGNORE_WINDOW } from '../api/labels.ts';
 import type { Json } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { Follower, failure, progressOf, WAIT_FLAGS } from './follow.ts';
-import type { Workplace } from './workplace.ts';
 
 /** The annotation that `kubectl rollout restart` sets, which GitOps tools expect. */
 const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';

@@ -14,11 +14,11 @@ import { recordAt } from '../kube/decode.ts';
 import { type LostField, lostFields } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { readEtcdctl } from './etcdctl.ts';
 import { failure } from './follow.ts';
 import { tryImage } from './image-trial.ts';
 import { ROLL_FLAGS, roll } from './restart.ts';
-import type { Workplace } from './workplace.ts';
 
 /**
  * The release that added store format 3, quotas, the audit log, and a working archive in the image.

@@ -4,7 +4,7 @@
 import { load } from 'js-yaml';
 import { FILE_KEYS } from '../api/gen/etcd-flags.ts';
 import { isJson, type Json, listAt, recordAt, textAt } from '../kube/decode.ts';
-import { isEtcdSetting } from './setting-fates.ts';
+import { isEtcdSetting } from './takeover-settings.ts';
 
 export interface SecretKey {
   readonly secret: string;

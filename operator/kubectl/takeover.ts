@@ -21,12 +21,12 @@ import { type Json, recordAt, textAt } from '../kube/decode.ts';
 import { KubeError } from '../kube/kube-error.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
+import type { Workplace } from './command-context.ts';
 import { draftCluster } from './draft.ts';
 import { OPERATOR_NAMESPACE } from './draft-policies.ts';
 import { Follower, failure, WAIT_FLAGS } from './follow.ts';
 import { type SecretKey, SourceSettings } from './source-settings.ts';
 import { takeoverLines } from './tree.ts';
-import type { Workplace } from './workplace.ts';
 
 type Stage = NonNullable<TakeoverSpec['stage']>;
 

@@ -10,12 +10,12 @@ import type { RootPassword, ServerConfig } from './config.ts';
 import { buildConfig } from './config-build.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
 import { parseConfigFile } from './config-file.ts';
+import { correctSlips, noteArchiveSlips } from './config-warnings.ts';
 import { type Environment, readEnvironment, readRootPassword, variablesOf } from './env.ts';
 import { environmentName, FlagValues } from './flag-values.ts';
 import { type CommandLine, parseCommandLine } from './flags.ts';
 import type { GivenSettings } from './given-settings.ts';
 import { oldNameOf, translateOldFlags } from './old-flags.ts';
-import { correctSlips, noteArchiveSlips } from './slips.ts';
 import { flagsUsage, SHORT_USAGE } from './usage.ts';
 
 /** Subcommands that do not start a member. */

@@ -4,7 +4,7 @@
 import { messageOf } from '../../lib/base/message-of.ts';
 import { readStatus } from '../cluster/member-status.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
-import { answerText, askPeer } from '../cluster/transport/peer-question.ts';
+import { answerText, askPeer } from '../cluster/transport/peer-request.ts';
 import { statusAt } from '../cluster/transport/repair-survey.ts';
 import type { MemberRow, MemberStatus } from './api.ts';
 import { text } from './fields.ts';

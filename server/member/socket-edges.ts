@@ -4,7 +4,7 @@
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../lib/base/version.ts';
-import { fetchHashKv } from '../cluster/transport/cluster-questions.ts';
+import { fetchHashKv } from '../cluster/transport/cluster-queries.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
 import { membersAt, statusAt } from '../cluster/transport/repair-survey.ts';
 import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';

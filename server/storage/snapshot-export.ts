@@ -20,13 +20,13 @@ import {
   PEER_EXPORTS_MAX,
   PEER_EXPORTS_WAITING_MAX,
 } from './limits.ts';
-import { PlaceQueue } from './place-queue.ts';
 import { isWorthThread, streamThreadsMax } from './rocks/bulk/store-thread.ts';
 import { canRunThreads } from './rocks/bulk/thread-script.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
 import { exportSnapshot } from './rocks/snapshots/snapshot-file.ts';
 import { SnapshotReader } from './rocks/snapshots/snapshot-thread.ts';
+import { PlaceQueue } from './semaphore.ts';
 
 /** An export that is ready to be read. */
 export interface SnapshotBytes {

@@ -9,7 +9,7 @@ import { PIPELINE_QUEUE_MAX, PIPELINE_WORKERS, POST_ANSWER_BYTES_MAX } from './l
 import { MessageQueue } from './message-queue.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
-import { askPeer } from './peer-question.ts';
+import { askPeer } from './peer-request.ts';
 import { checkPostAnswer, MemberRemovedError } from './post-answer.ts';
 
 export class Pipeline {

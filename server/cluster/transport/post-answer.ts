@@ -9,7 +9,7 @@ import {
   type Identity,
   INCOMPATIBLE_VERSION,
 } from './peer-headers.ts';
-import { answerText, type PeerAnswer } from './peer-question.ts';
+import { answerText, type PeerAnswer } from './peer-request.ts';
 
 /** A peer reported that this member was removed. */
 export class MemberRemovedError extends Error {

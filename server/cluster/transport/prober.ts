@@ -13,7 +13,7 @@ import {
 import { formatId } from '../member.ts';
 import { CLOCK_DRIFT_WARN_MS, POST_ANSWER_BYTES_MAX, ROUND_TRIP_WEIGHT } from './limits.ts';
 import type { PeerContext } from './peer-context.ts';
-import { askPeer } from './peer-question.ts';
+import { askPeer } from './peer-request.ts';
 
 const ROUND_TRIPPER_NAME = 'ROUND_TRIPPER_RAFT_MESSAGE';
 

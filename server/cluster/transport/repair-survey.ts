@@ -4,11 +4,11 @@ import { utf8Text } from '../../../lib/base/bytes.ts';
 import { parseJson, readObject } from '../../../lib/base/json.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Member } from '../member.ts';
-import { fetchMembers } from './cluster-questions.ts';
+import { fetchMembers } from './cluster-queries.ts';
 import { POST_ANSWER_BYTES_MAX, SURVEY_TIMEOUT_MS } from './limits.ts';
 import { STATUS_PATH } from './member-routes.ts';
 import type { PeerConnector } from './peer-connector.ts';
-import { askPeer } from './peer-question.ts';
+import { askPeer } from './peer-request.ts';
 
 /** Rejects if nothing answers there, or a member of another cluster. */
 export async function membersAt(

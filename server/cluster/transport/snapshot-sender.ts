@@ -16,7 +16,7 @@ import {
 import { encodeFrame } from './message-codec.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
-import { readAnswer } from './peer-question.ts';
+import { readAnswer } from './peer-request.ts';
 import { checkPostAnswer, MemberRemovedError } from './post-answer.ts';
 import type { OutgoingSnapshot, SnapshotPort } from './types.ts';
 

@@ -11,7 +11,7 @@ import { CLUSTER_QUESTION_MS, DEFAULT_TIMING, POST_ANSWER_BYTES_MAX } from './li
 import { encodeFrame } from './message-codec.ts';
 import type { PeerConnector } from './peer-connector.ts';
 import { headerText, type Identity, requestHeaders, takesFiles } from './peer-headers.ts';
-import { answerText, readAnswer } from './peer-question.ts';
+import { answerText, readAnswer } from './peer-request.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { isCompatible } from './raft-routes.ts';

@@ -19,7 +19,7 @@ import {
   fetchAllVersions,
   fetchDowngradeEnabled,
   fetchMembers,
-} from '../../cluster/transport/cluster-questions.ts';
+} from '../../cluster/transport/cluster-queries.ts';
 import {
   checkCompatibility,
   JoinError,

@@ -6,7 +6,7 @@ import {
   leaseTimeToLiveViaPeer,
   type PeerTarget,
   promoteViaPeer,
-} from '../../cluster/transport/cluster-questions.ts';
+} from '../../cluster/transport/cluster-queries.ts';
 import { LEADER_QUESTION_MS } from '../parts/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';

@@ -5,7 +5,7 @@ import type { Server } from 'node:http';
 import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../../lib/base/version.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { ConfChangeOutcome } from '../../cluster/membership-store.ts';
-import type { Asker } from '../../cluster/transport/cluster-questions.ts';
+import type { Asker } from '../../cluster/transport/cluster-queries.ts';
 import { maybeServeRenewals } from '../../cluster/transport/lease-port.ts';
 import { createPeerServer } from '../../cluster/transport/peer-handler.ts';
 import { PeerTransport } from '../../cluster/transport/peer-transport.ts';
@@ -73,7 +73,7 @@ export function createPeerNetwork(
     transport,
     peerClient: {
       connector: transport.connector,
-      logger: logging.logger('cluster/transport/cluster-questions.ts'),
+      logger: logging.logger('cluster/transport/cluster-queries.ts'),
     },
     server: createPeerServer({ transport, node }),
     serveRenewals: (socket, first, giveBack) => maybeServeRenewals(node, socket, first, giveBack),

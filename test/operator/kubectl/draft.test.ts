@@ -9,8 +9,8 @@ import { validateCluster } from '../../../operator/api/validation.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
 import { draftCluster } from '../../../operator/kubectl/draft.ts';
 import type { DraftRequest } from '../../../operator/kubectl/drafting.ts';
-import { fateOf } from '../../../operator/kubectl/setting-fates.ts';
 import { SourceSettings } from '../../../operator/kubectl/source-settings.ts';
+import { fateOf } from '../../../operator/kubectl/takeover-settings.ts';
 
 interface More {
   readonly pod?: object;

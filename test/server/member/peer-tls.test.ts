@@ -16,7 +16,7 @@ import {
   fetchVersions,
   leaseTimeToLiveViaPeer,
   promoteViaPeer,
-} from '../../../server/cluster/transport/cluster-questions.ts';
+} from '../../../server/cluster/transport/cluster-queries.ts';
 import { PeerConnector } from '../../../server/cluster/transport/peer-connector.ts';
 import type { ServerConfig } from '../../../server/config/config.ts';
 import { loadConfig } from '../../../server/config/config-load.ts';

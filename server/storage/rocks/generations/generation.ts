@@ -30,11 +30,11 @@ import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limit
 import { BALLAST_KEY } from '../own-keys.ts';
 import { type Borrower, Borrowers } from './borrowers.ts';
 import { Compactor } from './compactor.ts';
-import type { Echo } from './echo.ts';
 import { GenerationFiles } from './generation-files.ts';
 import { RocksState } from './rocks-state.ts';
 import { RowStream } from './row-stream.ts';
 import { openOptionsOf, stepBytesOn } from './tuning.ts';
+import type { Echo } from './write-mirror.ts';
 
 export type ColumnName = 'revisions' | 'meta';
 

@@ -15,7 +15,7 @@ import {
   fetchVersions,
   leaseTimeToLiveViaPeer,
   promoteViaPeer,
-} from '../../../../server/cluster/transport/cluster-questions.ts';
+} from '../../../../server/cluster/transport/cluster-queries.ts';
 import {
   checkCompatibility,
   validateAgainst,

@@ -14,7 +14,7 @@ import { ANSWER_BYTES_MAX, CLUSTER_QUESTION_MS, SLOW_ANSWER_MS } from './limits.
 import { PROMOTE_PREFIX } from './member-routes.ts';
 import type { PeerConnector } from './peer-connector.ts';
 import { headerText } from './peer-headers.ts';
-import { answerText, askPeer, type PeerAnswer } from './peer-question.ts';
+import { answerText, askPeer, type PeerAnswer } from './peer-request.ts';
 import type { LeaseTimes, PeerHashKv, ServerVersions } from './types.ts';
 
 export interface Asker {
