@@ -45,16 +45,16 @@ export class KeySpace {
   }
 
   put(request: PutRequest): PutRequest {
-    return { ...request, key: this.key(given(request.key)) };
+    return { ...request, key: this.key(requireKey(request.key)) };
   }
 
   read(request: RangeRequest): RangeRequest {
-    given(request.key);
+    requireKey(request.key);
     return this.range(request);
   }
 
   delete(request: DeleteRangeRequest): DeleteRangeRequest {
-    given(request.key);
+    requireKey(request.key);
     return this.range(request);
   }
 
@@ -123,7 +123,7 @@ export class KeySpace {
 }
 
 /** Once prefixed, an empty key would be accepted, although etcd refuses it. */
-function given(key: Uint8Array): Uint8Array {
+function requireKey(key: Uint8Array): Uint8Array {
   if (key.length === 0) throw new EtcdError('emptyKey');
   return key;
 }

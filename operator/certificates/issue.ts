@@ -111,8 +111,8 @@ function extensionsOf(
     ? KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign
     : KeyUsageFlags.digitalSignature;
   const purposes = [
-    ...(uses.includes('serve') ? [library.id_kp_serverAuth] : []),
-    ...(uses.includes('call') ? [library.id_kp_clientAuth] : []),
+    ...(uses.includes('serverAuth') ? [library.id_kp_serverAuth] : []),
+    ...(uses.includes('clientAuth') ? [library.id_kp_clientAuth] : []),
   ];
   const signer = new library.KeyIdentifier(signers);
   return new library.Extensions([

@@ -86,7 +86,7 @@ export async function runUserRound(
     if (signals.stopping.aborted) return { kind: 'stopped', acts };
     const work = { known: { ...seen, user, all }, endpoints, signals };
     try {
-      const done = await lookAfter(ports, work);
+      const done = await reconcileUser(ports, work);
       acts += done;
       waitMs = Math.min(
         waitMs,
@@ -102,7 +102,7 @@ export async function runUserRound(
 }
 
 /** Resolves with the number of actions, counting a status write as one. */
-async function lookAfter(ports: UserRoundPorts, work: Work): Promise<number> {
+async function reconcileUser(ports: UserRoundPorts, work: Work): Promise<number> {
   const { clock, looked } = ports;
   const { known, signals } = work;
   const { uid = '' } = known.user.metadata;

@@ -42,7 +42,7 @@ export type ObservedSecret =
 export type PresentSecret = ObservedSecret & { readonly kind: 'present' };
 
 /** A certificate's purpose: signing others, server authentication, or client authentication. */
-export type CertificateUse = 'sign' | 'serve' | 'call';
+export type CertificateUse = 'sign' | 'serverAuth' | 'clientAuth';
 
 export interface CertificateTemplate {
   /** Name, namespace, labels and owner of the Secret. */

@@ -32,14 +32,14 @@ export function buildCertificates(context: ClusterContext): readonly Certificate
             commonName: `${context.name}-server`,
             names: [...new Set([...clientNames(context), ...(client.names ?? [])])],
             // etcd's JSON gateway calls its own member with this one.
-            uses: ['serve', 'call'],
+            uses: ['serverAuth', 'clientAuth'],
           }),
           signed(context, secrets.client, {
             authority: secrets.clientCa,
             // With authentication enabled, the common name is the etcd user.
             commonName: 'root',
             names: [],
-            uses: ['call'],
+            uses: ['clientAuth'],
           }),
         ]
       : []),
@@ -50,13 +50,13 @@ export function buildCertificates(context: ClusterContext): readonly Certificate
             authority: secrets.peerCa,
             commonName: `${context.name}-peer`,
             names: memberNames(context),
-            uses: ['serve', 'call'],
+            uses: ['serverAuth', 'clientAuth'],
           }),
           signed(context, secrets.peerClient, {
             authority: secrets.peerCa,
             commonName: `${context.name}-peer`,
             names: [],
-            uses: ['call'],
+            uses: ['clientAuth'],
           }),
         ]
       : []),

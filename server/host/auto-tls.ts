@@ -55,7 +55,7 @@ function selfSigned(config: ServerConfig, { side, tls, urls, logger }: Side): Tl
   return { ...tls, ...files };
 }
 
-export interface SelfSignedKeeping {
+export interface SelfSignedOptions {
   readonly directory: string;
   /** The certificate's names and addresses. An existing certificate is not updated. */
   readonly hosts: readonly string[];
@@ -66,7 +66,7 @@ export interface SelfSignedKeeping {
 }
 
 /** Returns the certificate in a directory, creating it if missing. Throws StartError. */
-export function keepSelfSigned(options: SelfSignedKeeping): {
+export function keepSelfSigned(options: SelfSignedOptions): {
   readonly certFile: string;
   readonly keyFile: string;
 } {

@@ -560,7 +560,7 @@ export class Node implements Proposer {
       onInstalled: ({ metadata: { index, term } }) => {
         this.#entries.reset(index, term);
         this.applier.restore();
-        this.#snapshots.restarted(index);
+        this.#snapshots.recordSnapshot(index);
         this.#deps.raft.applied(index);
         this.#loop.wake();
       },

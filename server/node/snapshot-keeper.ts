@@ -136,7 +136,7 @@ export class SnapshotKeeper {
   }
 
   /** Records a snapshot at `index`. One from the leader may be newer than the one being saved. */
-  restarted(index: number): void {
+  recordSnapshot(index: number): void {
     this.#lastIndex = Math.max(this.#lastIndex, index);
   }
 
@@ -193,7 +193,7 @@ export class SnapshotKeeper {
     const isTooLarge = logBytes > raftLogBytes;
     const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_FRACTION * raftLogBytes) / logBytes;
     const byBytes = isTooLarge ? Math.min(index, lastIndex - Math.floor(fitting)) : 0;
-    const target = this.#sparing(Math.max(index - window, byBytes));
+    const target = this.#retainForFollowers(Math.max(index - window, byBytes));
     const stepMin = isTooLarge ? 0 : this.#compactStep;
     if (target - firstIndex < Math.max(stepMin, (index - target) / LOG_COMPACT_COPIES_MAX)) return;
     assert(target <= index, `raft log cut at ${target}, beyond the store's batch at ${index}`);
@@ -213,7 +213,7 @@ export class SnapshotKeeper {
   }
 
   /** Lowers `target` to retain entries that a member is still replicating, up to a memory limit. */
-  #sparing(target: number): number {
+  #retainForFollowers(target: number): number {
     const { streamedIndex, firstIndex, logBytes } = this.#raft;
     if (streamedIndex >= target || streamedIndex + 1 < firstIndex) {
       this.#sparedFromBytes = undefined;
@@ -252,7 +252,7 @@ export class SnapshotKeeper {
     this.#store.release(index);
     this.#store.purge();
     await FAILPOINTS.ownSnapshotAfterRelease.passed();
-    this.restarted(index);
+    this.recordSnapshot(index);
     this.#logger.info('saved snapshot to disk', { 'snapshot-index': index });
   }
 }

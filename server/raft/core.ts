@@ -58,7 +58,7 @@ export class RaftCore {
    */
   isLeaderGone: boolean;
   /** The last term in which this member campaigned without waiting for a tick. */
-  hurriedTerm = 0;
+  immediateCampaignTerm = 0;
   /** The last term that is known to have begun with a leadership transfer. */
   transferredTerm = 0;
   /**

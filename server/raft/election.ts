@@ -57,8 +57,8 @@ export function leaderGone(core: RaftCore, id: MemberId): void {
  * are asked again at the next tick.
  */
 function campaignAtOnce(core: RaftCore): void {
-  if (core.hurriedTerm === core.term) return;
-  core.hurriedTerm = core.term;
+  if (core.immediateCampaignTerm === core.term) return;
+  core.immediateCampaignTerm = core.term;
   maybeCampaign(core, 'preElection');
   if (core.role === 'preCandidate') core.electionElapsed = GONE_RETRY_TICKS - 1;
 }

@@ -146,7 +146,9 @@ export class Issuer {
         commonName: textAt(spec, 'commonName') ?? '',
         // Members here call from an address that has no name below the headless Service.
         names: [...list('dnsNames'), ...list('ipAddresses'), CALLERS],
-        uses: list('usages').includes('server auth') ? ['serve', 'call'] : ['call'],
+        uses: list('usages').includes('server auth')
+          ? ['serverAuth', 'clientAuth']
+          : ['clientAuth'],
         lifetimeMs: LIFETIME_MS,
       },
       authority,

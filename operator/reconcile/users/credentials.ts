@@ -76,7 +76,7 @@ function templateOf(user: EtcdUser, cluster: EtcdCluster): CertificateTemplate {
     authority: tlsSecretNames(cluster.metadata.name).clientCa,
     commonName: usernameOf(user),
     names: [],
-    uses: ['call'],
+    uses: ['clientAuth'],
     lifetimeMs: CERTIFICATE_LIFETIME_MS,
   } as const;
   const metadata = metadataOf(user, cluster);

@@ -25,7 +25,7 @@ export function startLearnerDuties(
       return;
     }
     if (isBusy) return;
-    const decision = look(keeper, member, activeSinceMs);
+    const decision = decide(keeper, member, activeSinceMs);
     if (decision === undefined) return;
     isBusy = true;
     execute(member, decision, logger, () => {
@@ -34,7 +34,7 @@ export function startLearnerDuties(
   });
 }
 
-function look(
+function decide(
   keeper: LearnerKeeper,
   { raft, membership, host }: Member,
   activeSinceMs: (id: bigint) => number | undefined,

@@ -8,21 +8,21 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
 import { METHOD_TRAITS } from '../../rpc/methods.ts';
-import { conversing, streaming } from './relay.ts';
-import { answering, type Upstream } from './upstream.ts';
+import { relayBidiStream, streaming } from './relay.ts';
+import { type Upstream, unaryHandler } from './upstream.ts';
 
 export function createPassedOn(upstream: Upstream, keySpace: KeySpace | undefined): ServiceTable {
-  const passOn = answering((call, message) => upstream.unary(call, message));
+  const passOn = unaryHandler((call, message) => upstream.unary(call, message));
   const paths = [...METHOD_TRAITS].flatMap(([path, { proxy }]) =>
     proxy === 'forward' ? [path] : [],
   );
   return {
     ...Object.fromEntries(paths.map((path) => [path, passOn])),
-    '/etcdserverpb.Lease/LeaseTimeToLive': answering(async (call, message) => {
+    '/etcdserverpb.Lease/LeaseTimeToLive': unaryHandler(async (call, message) => {
       const answer = await upstream.unary(call, message);
       return keySpace === undefined ? answer : visibleLease(keySpace, answer);
     }),
-    '/etcdserverpb.Lease/LeaseKeepAlive': conversing(upstream),
+    '/etcdserverpb.Lease/LeaseKeepAlive': relayBidiStream(upstream),
     '/etcdserverpb.Maintenance/Snapshot': streaming(upstream),
     '/v3electionpb.Election/Observe': streaming(upstream),
   };

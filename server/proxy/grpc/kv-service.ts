@@ -39,7 +39,7 @@ import type { OrderedReads } from './ordered-reads.ts';
 import type { RangeCache } from './range-cache.ts';
 import type { ReadTurns } from './read-turns.ts';
 import { streaming } from './relay.ts';
-import { answering, tokenOf, type Upstream } from './upstream.ts';
+import { tokenOf, type Upstream, unaryHandler } from './upstream.ts';
 
 export interface KvProxyDeps {
   readonly upstream: Upstream;
@@ -58,7 +58,7 @@ export interface KvProxyDeps {
 export function createKvProxy(deps: KvProxyDeps): ServiceTable {
   const { upstream, keySpace } = deps;
   return {
-    '/etcdserverpb.KV/Range': answering((call, message) => range(deps, call, message)),
+    '/etcdserverpb.KV/Range': unaryHandler((call, message) => range(deps, call, message)),
     '/etcdserverpb.KV/RangeStream':
       keySpace === undefined
         ? streaming(upstream)
@@ -67,10 +67,12 @@ export function createKvProxy(deps: KvProxyDeps): ServiceTable {
             (message) => encodeRangeRequest(keySpace.read(decodeRangeRequest(message))),
             (message) => visiblePart(keySpace, message),
           ),
-    '/etcdserverpb.KV/Put': answering((call, message) => put(deps, call, message)),
-    '/etcdserverpb.KV/DeleteRange': answering((call, message) => deleteRange(deps, call, message)),
-    '/etcdserverpb.KV/Txn': answering((call, message) => txn(deps, call, message)),
-    '/etcdserverpb.KV/Compact': answering(async (call, message) => {
+    '/etcdserverpb.KV/Put': unaryHandler((call, message) => put(deps, call, message)),
+    '/etcdserverpb.KV/DeleteRange': unaryHandler((call, message) =>
+      deleteRange(deps, call, message),
+    ),
+    '/etcdserverpb.KV/Txn': unaryHandler((call, message) => txn(deps, call, message)),
+    '/etcdserverpb.KV/Compact': unaryHandler(async (call, message) => {
       const answer = await upstream.unary(call, message);
       deps.cache.compact(decodeCompactionRequest(message).revision);
       return answer;

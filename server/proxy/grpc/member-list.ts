@@ -9,7 +9,7 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
 import type { ProxyEntry } from './registration.ts';
-import { answering, type Upstream } from './upstream.ts';
+import { type Upstream, unaryHandler } from './upstream.ts';
 
 export function createMemberList(
   upstream: Upstream,
@@ -17,7 +17,7 @@ export function createMemberList(
   registered: () => readonly ProxyEntry[],
 ): ServiceTable {
   return {
-    '/etcdserverpb.Cluster/MemberList': answering((call, message) => {
+    '/etcdserverpb.Cluster/MemberList': unaryHandler((call, message) => {
       if (advertised === '') return upstream.unary(call, message);
       const known = registered();
       const entries = known.length > 0 ? known : [{ name: hostname(), address: advertised }];

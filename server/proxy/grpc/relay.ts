@@ -33,7 +33,7 @@ export function streaming(
 }
 
 /** A bidirectional method whose messages are forwarded unchanged. */
-export function conversing(upstream: Upstream): GrpcMethod {
+export function relayBidiStream(upstream: Upstream): GrpcMethod {
   return {
     kind: 'bidi',
     open: (call) => {

@@ -92,7 +92,7 @@ export function failFrom(call: GrpcCall, error: unknown): void {
 }
 
 /** A unary method with an async handler. `work` may retain the message. */
-export function answering(
+export function unaryHandler(
   work: (call: UnaryCall, message: Uint8Array) => Promise<Uint8Array>,
 ): GrpcMethod {
   const answer = async (call: UnaryCall): Promise<void> => {

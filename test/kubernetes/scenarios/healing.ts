@@ -246,7 +246,7 @@ async function startWebhook(): Promise<{ readonly server: Server; readonly clien
   const template = { metadata: { name: 'webhook' }, commonName: 'webhook', lifetimeMs: 3_600_000 };
   const signing = { ...template, commonName: 'authority', names: [], uses: ['sign'] } as const;
   const authority = await issueCertificate(signing, undefined, Date.now());
-  const serving = { ...template, names: ['127.0.0.1'], uses: ['serve'] } as const;
+  const serving = { ...template, names: ['127.0.0.1'], uses: ['serverAuth'] } as const;
   const { certificate, key } = await issueCertificate(serving, authority, Date.now());
   const server = createServer({ cert: certificate, key }, async (request, response) => {
     const review = recordAt(JSON.parse(await text(request)));

@@ -197,7 +197,7 @@ async function userAuthority(): Promise<
   );
   return async (names, lifetimeMs = HOUR_MS) => {
     const { certificate, key } = await issueCertificate(
-      { metadata, commonName: 'etcd', names, uses: ['serve', 'call'], lifetimeMs },
+      { metadata, commonName: 'etcd', names, uses: ['serverAuth', 'clientAuth'], lifetimeMs },
       authority,
       Date.now(),
     );

@@ -24,7 +24,7 @@ export class Authority {
   }
 
   async issue(commonName: string, names: readonly string[] = []): Promise<TlsFiles> {
-    const template = { ...COMMON, commonName, names, uses: ['serve', 'call'] } as const;
+    const template = { ...COMMON, commonName, names, uses: ['serverAuth', 'clientAuth'] } as const;
     const { certificate, key } = await issueCertificate(template, this.#pair, Date.now());
     return { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': this.#pair.certificate };
   }

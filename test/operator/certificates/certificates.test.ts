@@ -22,10 +22,15 @@ const SERVER: CertificateTemplate = {
   metadata: { name: 'server' },
   commonName: 'server',
   names: ['*.main-peers.db.svc', '127.0.0.1', 'fd00::1'],
-  uses: ['serve', 'call'],
+  uses: ['serverAuth', 'clientAuth'],
   lifetimeMs: 20 * DAY_MS,
 };
-const CLIENT: CertificateTemplate = { ...SERVER, commonName: 'root', names: [], uses: ['call'] };
+const CLIENT: CertificateTemplate = {
+  ...SERVER,
+  commonName: 'root',
+  names: [],
+  uses: ['clientAuth'],
+};
 
 let authority: KeyPair;
 let server: KeyPair;

@@ -116,7 +116,7 @@ async function bring(): Promise<void> {
   const given = { metadata: { name: 'mine' }, names: [], lifetimeMs: 3_600_000 };
   const sign = { ...given, commonName: 'my authority', uses: ['sign'] } as const;
   const authority = await issueCertificate(sign, undefined, Date.now());
-  const serve = { ...given, commonName: 'etcd', uses: ['serve'] } as const;
+  const serve = { ...given, commonName: 'etcd', uses: ['serverAuth'] } as const;
   const { certificate, key } = await issueCertificate(serve, authority, Date.now());
   const files = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
   const data = Object.entries(files).map(([name, text]) => [name, btoa(text)]);

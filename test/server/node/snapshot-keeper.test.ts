@@ -128,7 +128,7 @@ describe('a snapshot', () => {
 
   it('from the leader counts as one, also while an older one is being saved', async () => {
     keeper.afterCommit(200, 1);
-    keeper.restarted(900);
+    keeper.recordSnapshot(900);
     await finishAll();
     keeper.afterCommit(1000, 1);
     expect(steps.at(-1)).toBe('purge');
