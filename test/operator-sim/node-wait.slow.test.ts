@@ -233,6 +233,7 @@ it('the last voter of a tainted pool moves although its zone has no new node', (
   for (const [i, zone] of [...'aac'].entries()) world.addNode(`spare${i}`, zone);
   for (const node of trial.oldNodes) trial.close(node);
   expect(['node0', 'node2', 'node1'].filter((node) => !trial.drain(node, 45))).toEqual([]);
+  for (const node of ['node0', 'node2']) world.nodes.delete(node);
   trial.run(40);
   expect(trial.isSettled()).toBe(true);
 });

@@ -5,7 +5,7 @@ import type { Pod } from '../../api/kube-objects.ts';
 import { recordOf } from '../../api/pod-rules.ts';
 import type { ObservedNode } from '../../model/observed.ts';
 import { nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
-import { admits, closingTaints, REQUIRED, recordsOf, selects } from './node-filters.ts';
+import { admits, REQUIRED, recordsOf, selects } from './node-filters.ts';
 import { LABEL_ZONE, zoneOf } from './placement.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import { type ClusterView, type MemberView, stayingVoters } from './view.ts';
@@ -26,26 +26,22 @@ export function equalPlace(view: ClusterView, member: MemberView, pod: Pod): Pla
   const equal = free.filter(({ zone }) => votersIn(zone) <= votersIn(ownZone));
   if (hasRoomAmong(view, member, pod, equal)) return 'found';
   if (view.observed.listedNodes === 'all') {
-    const possible = isPoolClosed(view, member, pod) ? free : equal;
+    const possible = mayLeaveZone(view, member, pod) ? free : equal;
     return possible.length === 0 || schedulerReportOf(pod).fitting === 0 ? 'none' : 'unknown';
   }
   const isOneZone = new Set([ownZone, ...zones].filter(Boolean)).size <= 1;
   return isOneZone && fitsUnusedNode(view, member, pod) ? 'found' : 'unknown';
 }
 
-/** True if the member's node closed with others. Its zone may then never get a node again. */
-function isPoolClosed(view: ClusterView, member: MemberView, pod: Pod): boolean {
+/**
+ * True if the member's zone may never get a node again: a taint can be permanent, and so can the
+ * closing of a whole pool. Among full nodes, one taint is too little: a successor may not fit.
+ */
+function mayLeaveZone(view: ClusterView, member: MemberView, pod: Pod): boolean {
   const closures = otherVoters(view, member).map((other) => ownClosure(view, other));
   if (closures.every(Boolean)) return true;
   if (ownClosure(view, member) !== 'tainted') return false;
-  // For the pool's last voter, the evidence is its taint on the nodes that the others have left.
-  const keysOf = (node: ObservedNode | undefined): readonly unknown[] =>
-    node === undefined ? [] : closingTaints(node, pod.spec.tolerations).map(({ key }) => key);
-  const own = keysOf(nodeOf(view, member));
-  const isShared = [...(view.observed.nodes ?? [])].some(
-    ([name, node]) => name !== nodeNameOf(member) && keysOf(node).some((key) => own.includes(key)),
-  );
-  return isShared || closures.includes('tainted');
+  return schedulerReportOf(pod).full === 0 || closures.includes('tainted');
 }
 
 /** True with evidence that a new member would be scheduled at all, perhaps beside another voter. */

@@ -25,24 +25,11 @@ export function closureOf(
   node: ObservedNode,
   tolerations: readonly PassedOn[] = [],
 ): Closure | undefined {
-  if (node.isCordoned === true && repels(CORDON, tolerations)) return 'cordoned';
-  return closingTaints(node, tolerations).length > 0 ? 'tainted' : undefined;
-}
-
-/** The taints that keep a Pod out, apart from those of a failure. */
-export function closingTaints(
-  { taints = [], isReady }: ObservedNode,
-  tolerations: readonly PassedOn[] = [],
-): readonly PassedOn[] {
-  return taints.filter(
-    (taint) => (isReady || !FAILURE_TAINTS.includes(taint['key'])) && repels(taint, tolerations),
-  );
-}
-
-function repels(taint: PassedOn, tolerations: readonly PassedOn[]): boolean {
-  return (
-    taint['effect'] !== 'PreferNoSchedule' && !tolerations.some((each) => tolerates(each, taint))
-  );
+  const repels = (taint: PassedOn): boolean =>
+    taint['effect'] !== 'PreferNoSchedule' && !tolerations.some((each) => tolerates(each, taint));
+  if (node.isCordoned === true && repels(CORDON)) return 'cordoned';
+  const taints = node.taints?.filter(({ key }) => node.isReady || !FAILURE_TAINTS.includes(key));
+  return taints?.some(repels) ? 'tainted' : undefined;
 }
 
 /** True if the node would take the Pod, given room and a volume. */
