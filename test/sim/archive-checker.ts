@@ -4,6 +4,7 @@
 // It gets only the keys that the status names for the end.
 
 import { must } from '../../lib/base/assert.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import { ArchiveError } from '../../server/archive/archive-error.ts';
 import { inspectArchive } from '../../server/archive/inspect-archive.ts';
@@ -75,8 +76,12 @@ export class ArchiveChecker {
     for (const [name, bytes] of this.#bucket.files) bucket.files.set(name, bytes);
     const folder = withEncryption(bucket, simKeys([], await this.#keysOfEnd(bucket)));
     // A restore lists only part of a folder, but all of an object store.
-    const isFolder = this.counts.restores % 2 === 0;
-    const source = this.#shelf.source(isFolder ? folder : { ...folder, without: undefined });
+    await this.#restore(folder, bucket);
+    await this.#restore({ ...folder, without: undefined }, bucket);
+  }
+
+  async #restore(opened: Bucket, bucket: MemoryBucket): Promise<void> {
+    const source = this.#shelf.source(opened);
     try {
       await replayTo(source, { kind: 'end' }, async ({ replay }) => this.#compare(replay));
       this.counts.restores++;
