@@ -54,8 +54,14 @@ export const COMPACTION_HASHES_MAX = 10;
  */
 export const VALUE_CACHE_BYTES: number = 32 << 20;
 
-/** Slots of the value cache, a power of two; a slot costs 56 bytes. */
+/** Slots of the value cache, a power of two; a slot costs 41 bytes. */
 export const VALUE_CACHE_SLOTS: number = 1 << 16;
+
+/** A cached value with this many hits is hot. A page that a few clients list has fewer. */
+export const HOT_VALUE_HITS = 8;
+
+/** Hot values that one read may copy, which takes well under a millisecond for small ones. */
+export const RENEWED_VALUES_MAX = 256;
 
 /** Values above this many bytes are not cached: RocksDB's own cost no longer dominates for them. */
 export const VALUE_CACHE_ITEM_BYTES_MAX: number = 64 << 10;

@@ -1,12 +1,16 @@
 // Caches recently written or read KeyValues so that hot keys do not reach the backend. The table is
 // direct-mapped by revision: a newer value overwrites its slot, and consecutive revisions get
 // different slots. Written values are stored as bytes (written-values.ts), since most are never
-// read. A value that is read again soon (recent-reads.ts) is retained as an object, and a ring of
-// slots evicts those in FIFO order. An evicted object stays in memory until a full collection.
+// read. Read values are retained as returned, and a ring of slots evicts them in FIFO order to
+// bound their size. A hot value goes round again, so that a list does not evict it.
 
 import { Slab } from '../../lib/base/slab.ts';
-import { VALUE_CACHE_ITEM_BYTES_MAX, VALUE_CACHE_SLOTS } from './limits.ts';
-import { RecentReads } from './recent-reads.ts';
+import {
+  HOT_VALUE_HITS,
+  RENEWED_VALUES_MAX,
+  VALUE_CACHE_ITEM_BYTES_MAX,
+  VALUE_CACHE_SLOTS,
+} from './limits.ts';
 import { NO_PLACE, WrittenValues } from './written-values.ts';
 
 /** No encoded KeyValue is smaller. */
@@ -19,9 +23,10 @@ export class ValueCache {
   readonly #subs: Uint32Array;
   /** Values that were read. */
   readonly #values: (Uint8Array | undefined)[];
-  /** Holds their bytes, since the value of a read may be a view of a much larger buffer. */
+  /** The hits of each slot since it was filled, up to HOT_VALUE_HITS. */
+  readonly #hits: Uint8Array;
+  /** For hot values, which would otherwise keep the buffers of evicted neighbours alive. */
   readonly #slab: Slab = new Slab();
-  readonly #recent: RecentReads;
   /** Values that were written: where they are, and how long. */
   readonly #written: WrittenValues;
   readonly #places: Float64Array;
@@ -41,7 +46,7 @@ export class ValueCache {
     this.#mains = new Float64Array(this.#slots);
     this.#subs = new Uint32Array(this.#slots);
     this.#values = new Array(this.#slots).fill(undefined);
-    this.#recent = new RecentReads(this.#slots, this.#budgetBytes);
+    this.#hits = new Uint8Array(this.#slots);
     this.#written = new WrittenValues(budgetBytes >>> 1);
     this.#places = new Float64Array(this.#slots).fill(NO_PLACE);
     this.#lengths = new Uint32Array(this.#slots);
@@ -57,13 +62,14 @@ export class ValueCache {
   get(main: number, sub: number): Uint8Array | undefined {
     const slot = slotOf(main, sub, this.#slots);
     if (this.#mains[slot] !== main || this.#subs[slot] !== sub) return undefined;
-    return this.#values[slot] ?? this.#readWritten(slot);
+    const hits = this.#hits[slot] as number;
+    if (hits < HOT_VALUE_HITS) this.#hits[slot] = hits + 1;
+    return this.#values[slot] ?? this.#readWritten(slot, hits > 0);
   }
 
-  /** Notes a value that was read from the backend, and retains a copy if the read is a repeat. */
+  /** Remembers a value that was read; it must not change afterwards. */
   addRead(main: number, sub: number, value: Uint8Array): void {
     if (value.length > VALUE_CACHE_ITEM_BYTES_MAX || this.#budgetBytes === 0) return;
-    if (!this.#recent.note(slotOf(main, sub, this.#slots), main, value.length)) return;
     const slot = this.#claim(main, sub);
     this.#places[slot] = NO_PLACE;
     this.#keep(slot, value);
@@ -97,35 +103,50 @@ export class ValueCache {
     }
     this.#mains[slot] = main;
     this.#subs[slot] = sub;
+    this.#hits[slot] = 0;
     return slot;
   }
 
-  #readWritten(slot: number): Uint8Array | undefined {
+  /** A single read is usually that of the key's next update, so only a repeated one is retained. */
+  #readWritten(slot: number, isRepeated: boolean): Uint8Array | undefined {
     const value = this.#written.copy(this.#places[slot] as number, this.#lengths[slot] as number);
-    if (value === undefined) return undefined;
-    if (this.#recent.note(slot, this.#mains[slot] as number, value.length)) this.#keep(slot, value);
+    if (value !== undefined && isRepeated) this.#keep(slot, value);
     return value;
   }
 
+  /** The slot must hold no value. */
   #keep(slot: number, value: Uint8Array): void {
-    this.#values[slot] = this.#slab.copy(value);
+    if (value.length > this.#budgetBytes) return;
     this.#bytes += value.length;
-    // Marked first: when the ring is full, the oldest position may be of this very slot.
-    this.#order[slot] = this.#head;
-    if (this.#head - this.#tail === this.#slots) this.#dropOldest();
-    this.#ring[this.#head & (this.#slots - 1)] = slot;
-    this.#head++;
-    while (this.#bytes > this.#budgetBytes) this.#dropOldest();
+    let renewals = 0;
+    while (this.#bytes > this.#budgetBytes || this.#head - this.#tail === this.#slots) {
+      if (this.#passOldest(renewals < RENEWED_VALUES_MAX)) renewals++;
+    }
+    this.#append(slot, value);
   }
 
-  #dropOldest(): void {
+  #append(slot: number, value: Uint8Array): void {
+    this.#values[slot] = value;
+    this.#hits[slot] = 0;
+    this.#order[slot] = this.#head;
+    this.#ring[this.#head & (this.#slots - 1)] = slot;
+    this.#head++;
+  }
+
+  /** Evicts the oldest value, or renews it and returns true. */
+  #passOldest(mayRenew: boolean): boolean {
     const position = this.#tail++;
     const slot = this.#ring[position & (this.#slots - 1)] as number;
     const value = this.#values[slot];
     // Positions are kept modulo 2^32; a ring of 2^16 places cannot confuse two of them.
-    if (value === undefined || this.#order[slot] !== position >>> 0) return;
+    if (value === undefined || this.#order[slot] !== position >>> 0) return false;
+    if (mayRenew && this.#hits[slot] === HOT_VALUE_HITS) {
+      this.#append(slot, this.#slab.copy(value));
+      return true;
+    }
     this.#bytes -= value.length;
     this.#values[slot] = undefined;
+    return false;
   }
 }
 

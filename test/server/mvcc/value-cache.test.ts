@@ -15,33 +15,34 @@ function makeOrNothing(main: number): Uint8Array | undefined {
   return main === 0 ? undefined : makeValue(main, 0);
 }
 
-function readTwice(cache: ValueCache, main: number, sub: number, value: Uint8Array): void {
-  cache.addRead(main, sub, value);
-  if (cache.get(main, sub) === undefined) cache.addRead(main, sub, value);
-}
-
 describe('value cache', () => {
-  it.each([
-    [100, 100, false],
-    [101, 0, true],
-  ])('of a repeated list of %i values keeps %i', (count, kept, keepsHot) => {
-    const cache = new ValueCache(2 * 50 * 100);
-    readTwice(cache, 500, 0, makeValue(500, 0));
-    const mains = Array.from({ length: count }, (_, i) => i + 1);
-    for (const main of [...mains, ...mains]) cache.addRead(main, 0, makeValue(main, 0));
-    expect(mains.filter((main) => cache.get(main, 0))).toHaveLength(kept);
-    expect(cache.get(500, 0) !== undefined).toBe(keepsHot);
+  it('keeps a value through a long list while it is hot, without its larger buffer', () => {
+    const cache = new ValueCache(2 * 5000 * 100);
+    const list = (from: number) => {
+      for (let main = from; main < from + 80; main++) cache.addRead(main, 0, new Uint8Array(5000));
+    };
+    cache.addRead(1, 0, new Uint8Array(50_000).fill(7).subarray(0, 5000));
+    for (let page = 1; page <= 10; page++) {
+      for (let i = 0; i < 8; i++) expect(cache.get(1, 0)?.[4999]).toBe(7);
+      list(100 * page);
+    }
+    expect([cache.get(1, 0).buffer.byteLength, cache.sizeBytes]).toEqual([5000, 5000 * 100]);
+    for (const from of [2000, 3000, 4000]) list(from);
+    expect(cache.get(1, 0)).toBeUndefined();
   });
 
-  it('does not retain the larger buffer of a value', () => {
-    const [cache, block] = [new ValueCache(1 << 20), new Uint8Array(1 << 20)];
-    readTwice(cache, 1, 0, block.subarray(0, 8000));
-    expect(cache.get(1, 0).buffer.byteLength).toBe(8000);
+  it('takes a new value although all others are hot', () => {
+    const cache = new ValueCache(2 * 50 * 300);
+    for (let main = 1; main <= 1000; main++) {
+      cache.addRead(main, 0, makeValue(main, 0));
+      for (let i = 0; i < 8; i++) expect(cache.get(main, 0)).toBeDefined();
+    }
+    expect(cache.sizeBytes).toBe(50 * 300);
   });
 
   it('keeps the newest values within its budget', () => {
     const cache = new ValueCache(2 * 50 * 100);
-    for (let main = 1; main <= 1000; main++) readTwice(cache, main, 0, makeValue(main, 0));
+    for (let main = 1; main <= 1000; main++) cache.addRead(main, 0, makeValue(main, 0));
     expect(cache.sizeBytes).toBe(50 * 100);
     for (let main = 1; main <= 1000; main++) {
       expect(cache.get(main, 0)).toEqual(main > 900 ? makeValue(main, 0) : undefined);
@@ -52,7 +53,7 @@ describe('value cache', () => {
   it('keeps the newest values after its ring went round', () => {
     const cache = new ValueCache(1 << 30);
     const last = 2 * VALUE_CACHE_SLOTS + 100;
-    for (let main = 1; main <= last; main++) readTwice(cache, main, 0, makeValue(main, 0));
+    for (let main = 1; main <= last; main++) cache.addRead(main, 0, makeValue(main, 0));
     expect(cache.get(last, 0)).toEqual(makeValue(last, 0));
     expect(cache.get(last - VALUE_CACHE_SLOTS + 1, 0)).toBeDefined();
     expect(cache.get(last - VALUE_CACHE_SLOTS, 0)).toBeUndefined();
@@ -60,10 +61,10 @@ describe('value cache', () => {
 
   it('counts a value from when it came in last', () => {
     const cache = new ValueCache(2 * 50 * 10);
-    readTwice(cache, 1, 0, makeValue(1, 0));
-    for (let main = 2; main <= 6; main++) readTwice(cache, main, 0, makeValue(main, 0));
-    for (let i = 0; i < 2; i++) cache.addRead(1, 0, makeValue(1, 0));
-    for (let main = 7; main <= 14; main++) readTwice(cache, main, 0, makeValue(main, 0));
+    cache.addRead(1, 0, makeValue(1, 0));
+    for (let main = 2; main <= 6; main++) cache.addRead(main, 0, makeValue(main, 0));
+    cache.addRead(1, 0, makeValue(1, 0));
+    for (let main = 7; main <= 14; main++) cache.addRead(main, 0, makeValue(main, 0));
     expect(cache.get(1, 0)).toEqual(makeValue(1, 0));
     expect(cache.get(5, 0)).toBeUndefined();
   });
@@ -77,8 +78,8 @@ describe('value cache', () => {
       const value = makeValue(main, sub);
       const known = cache.get(main, sub);
       if (known !== undefined && !equalBytes(known, value)) wrong.push(`${main}.${sub}`);
-      readTwice(cache, main, sub, value);
-      if (!equalBytes(cache.get(main, sub), value)) wrong.push(`${main}.${sub} lost`);
+      cache.addRead(main, sub, value);
+      if (cache.get(main, sub) !== value) wrong.push(`${main}.${sub} lost`);
     }
     expect(wrong).toEqual([]);
     expect(cache.sizeBytes).toBeLessThanOrEqual(50 * VALUE_CACHE_SLOTS);
@@ -102,21 +103,18 @@ describe('value cache', () => {
     expect(cache.sizeBytes).toBeLessThanOrEqual(50 * 100);
   });
 
-  it('gives out copies of written values, and retains one that is read twice', () => {
+  it('gives out copies of written values, the same again from the second time on', () => {
     const cache = new ValueCache(1 << 12);
     const value = makeValue(1, 0);
     cache.addWritten(1, 0, value);
     value.fill(0);
+    expect([cache.get(1, 0), cache.sizeBytes]).toEqual([makeValue(1, 0), 0]);
     const found = cache.get(1, 0);
     expect(found).toEqual(makeValue(1, 0));
-    expect(cache.sizeBytes).toBe(0);
-    cache.get(1, 0);
-    const kept = cache.get(1, 0);
-    expect(kept).toEqual(found);
     // Overwrites every byte there was.
     for (let main = 2; main <= 200; main++) cache.addWritten(main, 0, makeValue(main, 0));
     expect(found).toEqual(makeValue(1, 0));
-    expect(cache.get(1, 0)).toBe(kept);
+    expect(cache.get(1, 0)).toBe(found);
   });
 
   it('keeps values of changing sizes apart in the buffer of written ones', () => {
@@ -135,10 +133,10 @@ describe('value cache', () => {
 
   it('leaves big values out, and all without a budget', () => {
     const cache = new ValueCache(1 << 20);
-    readTwice(cache, 1, 0, new Uint8Array(VALUE_CACHE_ITEM_BYTES_MAX + 1));
+    cache.addRead(1, 0, new Uint8Array(VALUE_CACHE_ITEM_BYTES_MAX + 1));
     expect(cache.get(1, 0)).toBeUndefined();
     const none = new ValueCache(0);
-    readTwice(none, 1, 0, new Uint8Array(1));
+    none.addRead(1, 0, new Uint8Array(1));
     expect(none.get(1, 0)).toBeUndefined();
   });
 });

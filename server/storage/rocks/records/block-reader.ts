@@ -5,7 +5,7 @@ import type { RevisionRecord } from '../../../../lib/base/backend.ts';
 import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { memoryBudgetOf } from '../../../../lib/base/memory-budget.ts';
 import { RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
-import { copyToSlab } from '../../../../lib/base/slab.ts';
+import { Slab } from '../../../../lib/base/slab.ts';
 import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import { Block, type BlockEntry, spans } from '../../blocks/block.ts';
@@ -108,6 +108,8 @@ export class BlockReader {
     Math.min(KEPT_BLOCKS_BYTES_MAX, (processBudget() ?? memoryBudgetOf(0)).loadedBytes),
     (block) => this.#free(block),
   );
+  /** For the values of single reads, which leave the value cache in the same order. */
+  readonly #slab: Slab = new Slab();
   /** Bytes of blocks that nothing refers to. */
   #spent: Uint8Array[] = [];
 
@@ -140,7 +142,7 @@ export class BlockReader {
     }
     const { block } = this.#recent;
     const i = block.indexOf(main, sub, tombstone);
-    return i < 0 ? undefined : copyToSlab(block.value(i));
+    return i < 0 ? undefined : this.#slab.copy(block.value(i));
   }
 
   getMany(
