@@ -43,9 +43,10 @@ async function main(): Promise<void> {
     // own modules, also in new threads. And the code of a start is not worth optimising.
     const budget = findMemoryBudget(outcome.config);
     keepToBudget(budget);
-    await serve(outcome.config, logging);
-    setCollectorFlag(budget);
-    setCompilerFlags();
+    await serve(outcome.config, logging, () => {
+      setCollectorFlag(budget);
+      setCompilerFlags();
+    });
   } catch (error) {
     fail(logger, 'failed to start etcd', error);
   }

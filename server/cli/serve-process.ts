@@ -26,8 +26,13 @@ import { startWatchdog } from './watchdog.ts';
 
 /**
  * Runs a member until it is told to stop. Resolves once it serves; rejects when it cannot start.
+ * `onLoaded` is called once the store is open and the watchdog's thread runs.
  */
-export async function serve(config: ServerConfig, logging: Logging): Promise<void> {
+export async function serve(
+  config: ServerConfig,
+  logging: Logging,
+  onLoaded: () => void,
+): Promise<void> {
   const logger = logging.logger('cli/serve-process.ts');
   logger.info('starting an etcd server', {
     'etcd-version': SERVER_VERSION,
@@ -60,7 +65,8 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
       lowerHelperThreads();
       // etcd's tests block the event loop with failpoints, and expect clients to stay.
       const mayDisconnect = (): boolean => failpoints === '' && membership.members().length > 1;
-      startWatchdog(config, mayDisconnect, (blockedMs) => disk.countBlocked(blockedMs), logger);
+      const onUnblocked = (blockedMs: number): void => disk.countBlocked(blockedMs);
+      startWatchdog(config, mayDisconnect, onUnblocked, logger).once('online', onLoaded);
     },
     onStopping: () => manager.stopping(),
     onRemoved: () => process.exit(0),

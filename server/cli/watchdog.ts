@@ -26,7 +26,7 @@ export function startWatchdog(
   mayDisconnect: () => boolean,
   onUnblocked: (blockedMs: number) => void,
   logger: Logger,
-): void {
+): Worker {
   const shared = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
   const urls = [...config.listenClientUrls, ...config.listenClientHttpUrls];
   const order: WatchdogOrder = {
@@ -47,4 +47,5 @@ export function startWatchdog(
     if (blockedMs > 0) onUnblocked(blockedMs);
     Atomics.store(order.mayDisconnect, 0, Number(mayDisconnect()));
   });
+  return worker;
 }
