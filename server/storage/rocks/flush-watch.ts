@@ -1,10 +1,12 @@
-// Adapts a member's flushes, some seconds after writes and only while its disk has room. A store
-// that is written slowly flushes early, which frees its memtable. One that got small files on a
-// nearly full disk is reopened with the usual ones.
+// Adapts a member's flushes, some seconds after writes and only while its disk has room. A tiny or
+// compressed store that is written slowly flushes early, which frees its memtable. One that got
+// small files on a nearly full disk is reopened with the usual ones.
 
+import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
+import { LOG_RESERVE_BYTES } from '../limits.ts';
 import type { WatchedStore } from './compression-watch.ts';
 import { StoreFatalError } from './errors.ts';
 import {
@@ -19,15 +21,22 @@ export class FlushWatch {
   readonly #store: WatchedStore;
   /** The size of a flush that a start would choose. */
   readonly #flushBytes: number;
+  readonly #logger: Logger;
   readonly #onFatal: (error: Error) => void;
   /** Bytes written since the last check. */
   #writtenBytes = 0;
   #isPlanned = false;
   #failures = 0;
 
-  constructor(store: WatchedStore, flushBytes: number, onFatal: (error: Error) => void) {
+  constructor(
+    store: WatchedStore,
+    flushBytes: number,
+    logger: Logger,
+    onFatal: (error: Error) => void,
+  ) {
     this.#store = store;
     this.#flushBytes = flushBytes;
+    this.#logger = logger;
     this.#onFatal = onFatal;
   }
 
@@ -44,14 +53,17 @@ export class FlushWatch {
     if (isBusy) this.#plan();
     if (this.#dueStep(isBusy) === undefined) return;
     const space = await diskSpaceOf(this.#store.liveGeneration.path).catch(() => undefined);
-    if (space === undefined || space.freeBytes < ROOMY_FLUSHES * this.#flushBytes) return;
+    const roomyBytes = LOG_RESERVE_BYTES + ROOMY_FLUSHES * this.#flushBytes;
+    if (space === undefined || space.freeBytes < roomyBytes) return;
     const step = this.#dueStep(isBusy);
     try {
       if (step === 'flush') await this.#store.liveGeneration.flush();
       if (step === 'reopen') await this.#store.replacer.reopenLive();
     } catch (error) {
       if (error instanceof StoreFatalError) this.#onFatal(error);
-      this.#failures++;
+      else if (++this.#failures === REOPEN_TRIES) {
+        this.#logger.warn('the store keeps its size of flushes until the next start', { error });
+      }
     }
   }
 
@@ -63,12 +75,12 @@ export class FlushWatch {
   #dueStep(isBusy: boolean): 'flush' | 'reopen' | undefined {
     const store = this.#store;
     if (store.replacer.isChanging || this.#failures >= REOPEN_TRIES) return undefined;
-    const { flushBytes, state } = store.liveGeneration;
+    const { flushBytes, isCompressed, state } = store.liveGeneration;
     if (state.isFlushing()) return undefined;
     if (flushBytes < this.#flushBytes) return 'reopen';
-    // A smaller memtable is not worth it, and a large store would get too many tables.
-    const pays =
-      flushBytes === FLUSH_BYTES_MAX && store.sizeInUseBytes() < EARLY_FLUSH_STORE_BYTES_MAX;
+    // A larger store that is not compressed would be rewritten more often, and read more slowly.
+    const bytesMax = isCompressed ? EARLY_FLUSH_STORE_BYTES_MAX : EARLY_FLUSH_BYTES;
+    const pays = flushBytes === FLUSH_BYTES_MAX && store.sizeInUseBytes() < bytesMax;
     return pays && !isBusy && state.memtableBytes() >= EARLY_FLUSH_BYTES ? 'flush' : undefined;
   }
 }

@@ -392,7 +392,7 @@ export class RocksBackend implements Backend {
 
   /** From now on the flushes adapt to the load and to the free space. */
   watchFlushes(onFatal: (error: Error) => void): void {
-    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, onFatal);
+    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, this.#logger, onFatal);
   }
 
   get hasCheckpoint(): boolean {

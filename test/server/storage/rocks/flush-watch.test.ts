@@ -2,6 +2,7 @@
 // that outlast their cause, or a flush on a disk that has no room for one.
 
 import { expect, it, vi } from 'vitest';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { FlushWatch } from '../../../../server/storage/rocks/flush-watch.ts';
 import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
 import { until } from '../../../support/until.ts';
@@ -17,7 +18,11 @@ vi.mock('../../../../lib/process/disk-space.ts', async (original) => ({
 
 async function watched() {
   const store = await openStore();
-  const watch = new FlushWatch(store, 64 * MIB, (error) => expect.fail(error.message));
+  const watch = new FlushWatch(store, 64 * MIB, SILENT_LOGGER, (error) =>
+    expect.fail(error.message),
+  );
+  // As if the history had been compacted.
+  const inUse = vi.spyOn(store, 'sizeInUseBytes').mockReturnValue(MIB);
   let main = 1;
   const write = (count: number) => {
     for (let i = 0; i < count; i++) {
@@ -30,19 +35,21 @@ async function watched() {
     space.freeBytes = freeMib * MIB;
     return watch.check();
   };
-  return { store, write, checkWith };
+  return { store, inUse, write, checkWith };
 }
 
 it.runIf(canCompact())(
-  'flushes early only a large memtable of a quiet store with room',
+  'flushes early only a large memtable of a tiny, quiet store with room',
   async () => {
-    const { store, write, checkWith } = await watched();
+    const { store, inUse, write, checkWith } = await watched();
     const flush = vi.spyOn(store.liveGeneration, 'flush');
     write(4);
     await checkWith(4000);
     write(16);
     await checkWith(4000);
     await checkWith(1000);
+    inUse.mockReturnValueOnce(20 * MIB);
+    await checkWith(4000);
     expect(flush).not.toHaveBeenCalled();
     await checkWith(4000);
     await until('the flush', () => store.liveGeneration.state.memtableBytes() < MIB);
