@@ -1,6 +1,6 @@
-// Adapts a member's flushes, some seconds after writes and only while its disk has room. A tiny or
-// compressed store that is written slowly flushes early, which frees its memtable. One that got
-// small files on a nearly full disk is reopened with the usual ones.
+// Adapts a member's flushes, some seconds after writes and only while its disk has room. A tiny
+// store that is written slowly flushes early, which frees a memtable of deleted history. One that
+// got small files on a nearly full disk is reopened with the usual ones.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
@@ -9,13 +9,7 @@ import { setTimeout } from '../../../lib/process/real-timers.ts';
 import { LOG_RESERVE_BYTES } from '../limits.ts';
 import type { WatchedStore } from './compression-watch.ts';
 import { StoreFatalError } from './errors.ts';
-import {
-  EARLY_FLUSH_BYTES,
-  EARLY_FLUSH_STORE_BYTES_MAX,
-  FLUSH_WATCH_MS,
-  REOPEN_TRIES,
-  ROOMY_FLUSHES,
-} from './limits.ts';
+import { EARLY_FLUSH_BYTES, FLUSH_WATCH_MS, REOPEN_TRIES, ROOMY_FLUSHES } from './limits.ts';
 
 export class FlushWatch {
   readonly #store: WatchedStore;
@@ -58,7 +52,10 @@ export class FlushWatch {
     const step = this.#dueStep(isBusy);
     try {
       if (step === 'flush') await this.#store.liveGeneration.flush();
-      if (step === 'reopen') await this.#store.replacer.reopenLive();
+      if (step === 'reopen') {
+        await this.#store.replacer.reopenLive();
+        this.#logger.info('the disk has room, so the store has its usual files and reserve again');
+      }
     } catch (error) {
       if (error instanceof StoreFatalError) this.#onFatal(error);
       else if (++this.#failures === REOPEN_TRIES) {
@@ -75,12 +72,12 @@ export class FlushWatch {
   #dueStep(isBusy: boolean): 'flush' | 'reopen' | undefined {
     const store = this.#store;
     if (store.replacer.isChanging || this.#failures >= REOPEN_TRIES) return undefined;
-    const { flushBytes, isCompressed, state } = store.liveGeneration;
+    const { flushBytes, state } = store.liveGeneration;
     if (state.isFlushing()) return undefined;
     if (flushBytes < this.#flushBytes) return 'reopen';
-    // A larger store that is not compressed would be rewritten more often, and read more slowly.
-    const bytesMax = isCompressed ? EARLY_FLUSH_STORE_BYTES_MAX : EARLY_FLUSH_BYTES;
-    const pays = flushBytes === FLUSH_BYTES_MAX && store.sizeInUseBytes() < bytesMax;
+    // The value cache holds all of such a store. A larger one would be read more slowly from its
+    // tables, and rewritten more often.
+    const pays = flushBytes === FLUSH_BYTES_MAX && store.sizeInUseBytes() < EARLY_FLUSH_BYTES;
     return pays && !isBusy && state.memtableBytes() >= EARLY_FLUSH_BYTES ? 'flush' : undefined;
   }
 }

@@ -319,8 +319,5 @@ export const LOST_FLUSH_POLL_MS = 250;
 export const EARLY_FLUSH_BYTES: number = 16 * 1024 * 1024;
 export const FLUSH_WATCH_MS = 10_000;
 
-/** Early flushes make 64 tables of a store of this size. */
-export const EARLY_FLUSH_STORE_BYTES_MAX: number = 1024 * 1024 * 1024;
-
 /** The store's part of the reserve is at most eleven flushes, and optional work needs some more. */
 export const ROOMY_FLUSHES = 14;
