@@ -320,6 +320,7 @@ async function checkRunning(root: string, config: Config): Promise<void> {
       `--listen-client-urls=${url}`,
       `--advertise-client-urls=${url}`,
       `--listen-console-urls=${consoleUrl}`,
+      '--enable-pprof',
       `--listen-peer-urls=http://127.0.0.1:${peer}`,
       `--initial-advertise-peer-urls=http://127.0.0.1:${peer}`,
       `--initial-cluster=default=http://127.0.0.1:${peer}`,
@@ -339,6 +340,11 @@ async function checkRunning(root: string, config: Config): Promise<void> {
       run(['/usr/local/bin/etcdctl', `--endpoints=${url}`, ...CTL_TIMEOUTS, ...args]);
     check('etcdctl in the image writes', ctl('put', 'greeting', 'hello') === 'OK');
     check('etcdctl in the image reads', ctl('get', 'greeting', '--print-value-only') === 'hello');
+    ctl('put', 'greeting', 'hello');
+    check('top history in the image names the key', ctl('top', 'history').includes('greeting'));
+    const profile = await fetch(`${url}/debug/pprof/profile?seconds=1&format=pprof`);
+    const unpacked = gunzipSync(await profile.arrayBuffer());
+    check('the server in the image writes a profile for pprof', unpacked.includes('nanoseconds'));
     if (!isEmulated(config)) {
       const missed = run(cacheMisses(root));
       check(
