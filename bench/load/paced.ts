@@ -2,21 +2,15 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/**
- * Calls `start` at each planned time, until `isOver`. No call waits for an earlier operation.
- * Loads of one rate take turns if they differ in `phase`, a fraction of their interval.
- */
+/** Calls `start` at each planned time, until `isOver`. No call waits for an earlier operation. */
 export async function pace(
   perSecond: number,
   isOver: (number: number) => boolean,
   start: (number: number, dueMs: number) => void,
-  phase?: number,
 ): Promise<void> {
-  const [nowMs, intervalMs] = [performance.now(), 1000 / perSecond];
-  const firstMs =
-    phase === undefined ? nowMs : (Math.ceil(nowMs / intervalMs) + phase) * intervalMs;
+  const firstMs = performance.now();
   for (let number = 0; !isOver(number); number++) {
-    const dueMs = firstMs + number * intervalMs;
+    const dueMs = firstMs + (1000 * number) / perSecond;
     while (performance.now() < dueMs) await sleep(dueMs - performance.now());
     start(number, dueMs);
   }

@@ -133,8 +133,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     section: 'Under Kubernetes',
     about: 'three members with mutual TLS and one port under kube-apiserver, SIZE Pods',
     size: 50_000,
-    isOnce: true,
-    run: { together: (sides, _, podCount) => runKubernetes(sides, podCount) },
+    run: runKubernetes,
   },
   {
     row: 'everyday',
