@@ -15,8 +15,9 @@ export function joinPods(liveBytes: number): Promise<string> {
   return TestCluster.run({ size: 1, memoryLimitBytes: LIMIT_BYTES, args }, async (cluster) => {
     const store = new LargeStore(cluster, liveBytes);
     await store.fill();
-    await store.join(true);
+    // The member's log keeps only its last lines, and a slow join writes many.
     ok(cluster.member('a').log.includes('compressed from now on'), 'the store is compressed');
+    await store.join(true);
     const text = `a peak of ${Math.round(store.peakBytes / MIB)} MiB`;
     ok(store.peakBytes <= PEAK_BYTES_MAX, text);
     return text;
