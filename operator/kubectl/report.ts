@@ -24,6 +24,7 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const PRIVATE_FIELDS = [
   'request',
   'request content',
+  'detail',
   'key',
   'rangeEnd',
   'ranges',

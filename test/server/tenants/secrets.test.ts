@@ -3,6 +3,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { redactLine, withoutValues } from '../../../operator/kubectl/report.ts';
 import { readKeySet } from '../../../server/identity/jwt-key-set.ts';
+import { EntryTimes } from '../../../server/node/entry-times.ts';
+import { RequestTraces } from '../../../server/rpc/request-traces.ts';
 import { ServerProcess } from '../../support/server-process.ts';
 
 it('keeps secrets and raw client text out of what a member and the report show', async () => {
@@ -34,6 +36,17 @@ it('keeps secrets and raw client text out of what a member and the report show',
   const report = member.output.split('\n').map(redactLine).join('\n');
   expect(report).toContain('apply request took too long');
   expect(report).not.toContain('PRIVATE');
+});
+
+it('leaves the key of a slow request out of the report, but not its phases', () => {
+  const lines: string[] = [];
+  const logger = { info: (msg, fields) => lines.push(JSON.stringify({ msg, ...fields })) };
+  const traces = new RequestTraces(100, new EntryTimes(), { wallMs: () => 1000 }, logger);
+  const subject = () => ({ operation: 'put', detail: { key: 'PRIVATE' } });
+  traces.trace({ content: { times: { applyMs: 1 }, subject }, startedMs: 1, peer: {} }, 500);
+  expect(lines[0]).toContain('PRIVATE');
+  expect(redactLine(lines[0])).not.toContain('PRIVATE');
+  expect(redactLine(lines[0])).toContain('"longest":"apply"');
 });
 
 it('hides passwords in arguments and URLs of reported objects', () => {
