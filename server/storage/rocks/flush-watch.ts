@@ -6,10 +6,16 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
-import { LOG_RESERVE_BYTES } from '../limits.ts';
+import { LOG_RESERVE_BYTES, RESERVED_FLUSHES, RESERVED_STEPS } from '../limits.ts';
 import type { WatchedStore } from './compression-watch.ts';
 import { StoreFatalError } from './errors.ts';
-import { EARLY_FLUSH_BYTES, FLUSH_WATCH_MS, REOPEN_TRIES, ROOMY_FLUSHES } from './limits.ts';
+import {
+  EARLY_FLUSH_BYTES,
+  FLUSH_WATCH_MS,
+  REOPEN_TRIES,
+  SPARE_FLUSHES,
+  STEP_FLUSHES,
+} from './limits.ts';
 
 export class FlushWatch {
   readonly #store: WatchedStore;
@@ -47,8 +53,7 @@ export class FlushWatch {
     if (isBusy) this.#plan();
     if (this.#dueStep(isBusy) === undefined) return;
     const space = await diskSpaceOf(this.#store.liveGeneration.path).catch(() => undefined);
-    const roomyBytes = LOG_RESERVE_BYTES + ROOMY_FLUSHES * this.#flushBytes;
-    if (space === undefined || space.freeBytes < roomyBytes) return;
+    if (space === undefined || space.freeBytes < this.#roomyBytes()) return;
     const step = this.#dueStep(isBusy);
     try {
       if (step === 'flush') await this.#store.liveGeneration.flush();
@@ -62,6 +67,13 @@ export class FlushWatch {
         this.#logger.warn('the store keeps its size of flushes until the next start', { error });
       }
     }
+  }
+
+  /** The free space that leaves the reserve of a store with the usual files; see disk-room.ts. */
+  #roomyBytes(): number {
+    const stepsBytes = RESERVED_STEPS * STEP_FLUSHES * this.#flushBytes;
+    const outputBytes = Math.min(stepsBytes, this.#store.liveGeneration.state.tableBytes() / 2);
+    return LOG_RESERVE_BYTES + (RESERVED_FLUSHES + SPARE_FLUSHES) * this.#flushBytes + outputBytes;
   }
 
   #plan(): void {

@@ -319,5 +319,5 @@ export const LOST_FLUSH_POLL_MS = 250;
 export const EARLY_FLUSH_BYTES: number = 16 * 1024 * 1024;
 export const FLUSH_WATCH_MS = 10_000;
 
-/** The store's part of the reserve is at most eleven flushes, and optional work needs some more. */
-export const ROOMY_FLUSHES = 14;
+/** An early flush or a reopening takes up to this many flushes of space, for a table and logs. */
+export const SPARE_FLUSHES = 3;

@@ -47,7 +47,7 @@ it.runIf(canCompact())(
     await checkWith(4000);
     write(16);
     await checkWith(4000);
-    await checkWith(1000);
+    await checkWith(500);
     inUse.mockReturnValueOnce(20 * MIB);
     await checkWith(4000);
     expect(flush).not.toHaveBeenCalled();
@@ -62,9 +62,9 @@ it('ends the small files of a snapshot once the disk has room', async () => {
   await checkWith(230);
   await store.replacer.replaceWith(() => store.replacer.build(async () => undefined));
   write(1);
-  await checkWith(1000);
+  await checkWith(500);
   expect(store.liveGeneration.flushBytes).toBe(4 * MIB);
-  await checkWith(1024);
+  await checkWith(512);
   expect([store.liveGeneration.flushBytes, store.getRevision(2, 0)[0]]).toEqual([64 * MIB, 2]);
 });
 
