@@ -5,17 +5,9 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type DiskSpace, diskSpaceOf } from '../../lib/process/disk-space.ts';
 import type { DataPaths } from './data-dir.ts';
-import {
-  LOG_RESERVE_BYTES,
-  RESERVE_DISK_FRACTION,
-  RESERVED_FLUSHES,
-  RESERVED_STEPS,
-  SEGMENT_BYTES_MIN,
-  SEGMENTS_PER_SMALL_DISK,
-} from './limits.ts';
-import { isCheckedBuild } from './rocks/generations/native-compaction.ts';
+import { SEGMENT_BYTES_MIN, SEGMENTS_PER_SMALL_DISK } from './limits.ts';
+import { logReserveBytes, storeReserveBytes } from './rocks/generations/reserve.ts';
 import { diskBytesOf } from './rocks/generations/tuning.ts';
-import { COMPACTED_TABLES_MAX } from './rocks/limits.ts';
 import { ASIDE_DIRECTORY } from './rocks/opening/set-aside.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { SEGMENT_SIZE_BYTES } from './wal/limits.ts';
@@ -36,7 +28,7 @@ export async function dataSpace(backend: RocksBackend, paths: DataPaths): Promis
   return {
     disks: async () => {
       const store = storeRoom(backend, await diskSpaceOf(paths.rocks));
-      const log = isShared ? store : roomOf(await diskSpaceOf(paths.wal), LOG_RESERVE_BYTES);
+      const log = isShared ? store : logRoom(await diskSpaceOf(paths.wal));
       return { store, log };
     },
     flushBytesAfter: (moreBytes) => {
@@ -62,11 +54,8 @@ export async function dataSpace(backend: RocksBackend, paths: DataPaths): Promis
 
 export function storeRoom({ liveGeneration }: RocksBackend, space: DiskSpace): Room {
   const { flushBytes, stepBytes, state } = liveGeneration;
-  // RocksDB deletes the input of a compaction only after it has written the output.
-  const outputBytes = isCheckedBuild()
-    ? Math.min(RESERVED_STEPS * stepBytes, state.tableBytes() / 2)
-    : Math.min(COMPACTED_TABLES_MAX * flushBytes, state.tableBytes() / 2);
-  return roomOf(space, LOG_RESERVE_BYTES + RESERVED_FLUSHES * flushBytes + outputBytes);
+  const sizes = { flushBytes, stepBytes, tableBytes: state.tableBytes() };
+  return { freeBytes: space.freeBytes, reserveBytes: storeReserveBytes(sizes, space.totalBytes) };
 }
 
 /**
@@ -76,7 +65,7 @@ export function storeRoom({ liveGeneration }: RocksBackend, space: DiskSpace): R
 export async function scratchBytes(directory: string, guarded?: RocksBackend): Promise<number> {
   const space = await diskSpaceOf(directory);
   const storeBytes = guarded === undefined ? 0 : storeRoom(guarded, space).reserveBytes;
-  return space.freeBytes - roomOf(space, LOG_RESERVE_BYTES).reserveBytes - storeBytes;
+  return space.freeBytes - logReserveBytes(space.totalBytes) - storeBytes;
 }
 
 /** The size of a WAL segment. It is smaller on a small disk, since only whole ones are freed. */
@@ -85,12 +74,8 @@ export function segmentBytesOn(directory: string): number {
   return Math.min(SEGMENT_SIZE_BYTES, Math.max(SEGMENT_BYTES_MIN, fittingBytes || Infinity));
 }
 
-/** A file system that reports no size needs no reserve. */
-function roomOf({ freeBytes, totalBytes }: DiskSpace, wantedBytes: number): Room {
-  return {
-    freeBytes,
-    reserveBytes: Math.ceil(Math.min(wantedBytes, RESERVE_DISK_FRACTION * totalBytes)),
-  };
+function logRoom({ freeBytes, totalBytes }: DiskSpace): Room {
+  return { freeBytes, reserveBytes: logReserveBytes(totalBytes) };
 }
 
 /**

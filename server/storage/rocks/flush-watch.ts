@@ -6,16 +6,11 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
-import { LOG_RESERVE_BYTES, RESERVED_FLUSHES, RESERVED_STEPS } from '../limits.ts';
 import type { WatchedStore } from './compression-watch.ts';
 import { StoreFatalError } from './errors.ts';
-import {
-  EARLY_FLUSH_BYTES,
-  FLUSH_WATCH_MS,
-  REOPEN_TRIES,
-  SPARE_FLUSHES,
-  STEP_FLUSHES,
-} from './limits.ts';
+import { storeReserveBytes } from './generations/reserve.ts';
+import { stepBytesWithin } from './generations/tuning.ts';
+import { EARLY_FLUSH_BYTES, FLUSH_WATCH_MS, REOPEN_TRIES, SPARE_FLUSHES } from './limits.ts';
 
 export class FlushWatch {
   readonly #store: WatchedStore;
@@ -53,8 +48,9 @@ export class FlushWatch {
     if (isBusy) this.#plan();
     if (this.#dueStep(isBusy) === undefined) return;
     const space = await diskSpaceOf(this.#store.liveGeneration.path).catch(() => undefined);
-    if (space === undefined || space.freeBytes < this.#roomyBytes()) return;
     const step = this.#dueStep(isBusy);
+    if (step === undefined || space === undefined) return;
+    if (space.freeBytes < this.#roomyBytes(space.totalBytes)) return;
     try {
       if (step === 'flush') await this.#store.liveGeneration.flush();
       if (step === 'reopen') {
@@ -69,11 +65,13 @@ export class FlushWatch {
     }
   }
 
-  /** The free space that leaves the reserve of a store with the usual files; see disk-room.ts. */
-  #roomyBytes(): number {
-    const stepsBytes = RESERVED_STEPS * STEP_FLUSHES * this.#flushBytes;
-    const outputBytes = Math.min(stepsBytes, this.#store.liveGeneration.state.tableBytes() / 2);
-    return LOG_RESERVE_BYTES + (RESERVED_FLUSHES + SPARE_FLUSHES) * this.#flushBytes + outputBytes;
+  /** The free space that leaves the reserve of a store with the usual files. */
+  #roomyBytes(diskBytes: number): number {
+    const flushBytes = this.#flushBytes;
+    const stepBytes = stepBytesWithin(diskBytes, flushBytes);
+    const tableBytes = this.#store.liveGeneration.state.tableBytes();
+    const reserveBytes = storeReserveBytes({ flushBytes, stepBytes, tableBytes }, diskBytes);
+    return reserveBytes + SPARE_FLUSHES * flushBytes;
   }
 
   #plan(): void {

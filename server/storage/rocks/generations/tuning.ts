@@ -71,7 +71,12 @@ export function openOptionsOf(flushBytes: number, isCompressed: boolean): OpenOp
 
 /** The most input of one compaction step on this disk; see STEP_FLUSHES. */
 export function stepBytesOn(directory: string, flushBytes: number): number {
-  const fittingBytes = Math.floor(STEP_DISK_FRACTION * diskBytesOf(path.resolve(directory)));
+  return stepBytesWithin(diskBytesOf(path.resolve(directory)), flushBytes);
+}
+
+/** The same for a disk of a known size. */
+export function stepBytesWithin(diskBytes: number, flushBytes: number): number {
+  const fittingBytes = Math.floor(STEP_DISK_FRACTION * diskBytes);
   return Math.min(STEP_FLUSHES * flushBytes, fittingBytes || Infinity);
 }
 

@@ -16,7 +16,8 @@ vi.mock('../../../../lib/process/disk-space.ts', async (original) => ({
   diskSpaceOf: async () => space,
 }));
 
-async function watched() {
+async function watched(diskMib = 8192) {
+  space.totalBytes = diskMib * MIB;
   const store = await openStore();
   const watch = new FlushWatch(store, 64 * MIB, SILENT_LOGGER, (error) =>
     expect.fail(error.message),
@@ -57,15 +58,27 @@ it.runIf(canCompact())(
   },
 );
 
-it('ends the small files of a snapshot once the disk has room', async () => {
-  const { store, write, checkWith } = await watched();
+it.each([
+  [8192, 507],
+  [1024, 448],
+])('ends the small files of a snapshot on %i MiB once %i are free', async (diskMib, freeMib) => {
+  const { store, write, checkWith } = await watched(diskMib);
   await checkWith(230);
   await store.replacer.replaceWith(() => store.replacer.build(async () => undefined));
   write(1);
-  await checkWith(500);
+  await checkWith(freeMib - 1);
   expect(store.liveGeneration.flushBytes).toBe(4 * MIB);
-  await checkWith(512);
+  await checkWith(freeMib);
   expect([store.liveGeneration.flushBytes, store.getRevision(2, 0)[0]]).toEqual([64 * MIB, 2]);
+});
+
+it('leaves a store alone that closes while the disk is measured', async () => {
+  const { store, write, checkWith } = await watched();
+  write(20);
+  await checkWith(4000);
+  const tableBytes = vi.spyOn(store.liveGeneration.state, 'tableBytes');
+  await Promise.all([checkWith(4000), store.close()]);
+  expect(tableBytes).not.toHaveBeenCalled();
 });
 
 it('leaves a closed store alone', async () => {
