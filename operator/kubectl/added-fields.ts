@@ -38,6 +38,7 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
     'EtcdCluster.spec.tls.peer.crlSecretRef',
   ],
   '0.5.0': [],
+  '0.6.0': [],
 };
 
 /** Fields that a rollback may drop, since they affect neither access nor stored data. */
