@@ -16,6 +16,8 @@ const LABEL = 'write';
 export interface WriteLoad {
   readonly collection: string;
   readonly perSecond: number;
+  /** See `pace`. */
+  readonly phase?: number;
   /** The object that the write with this number changes. */
   readonly nameOf: (number: number) => string;
 }
@@ -23,7 +25,7 @@ export interface WriteLoad {
 /** Writes until `work` has ended, and then waits for the remaining responses and events. */
 export async function writeDuring(
   api: ApiClient,
-  { collection, perSecond, nameOf }: WriteLoad,
+  { collection, perSecond, phase, nameOf }: WriteLoad,
   work: () => Promise<unknown>,
 ): Promise<WriteFigures> {
   const writes = new Map<string, Write>();
@@ -52,7 +54,7 @@ export async function writeDuring(
       isWorkDone = true;
     });
     const start = (number: number, dueMs: number): void => void requests.push(send(number, dueMs));
-    await Promise.all([worked, pace(perSecond, () => isWorkDone, start)]);
+    await Promise.all([worked, pace(perSecond, () => isWorkDone, start, phase)]);
     await Promise.all(requests);
     const endMs = performance.now() + EVENT_MS_MAX;
     while ([...writes.values()].some(lacksEvent) && performance.now() < endMs) await sleep(POLL_MS);

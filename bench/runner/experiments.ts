@@ -133,7 +133,8 @@ export const EXPERIMENTS: readonly Experiment[] = [
     section: 'Under Kubernetes',
     about: 'three members with mutual TLS and one port under kube-apiserver, SIZE Pods',
     size: 50_000,
-    run: runKubernetes,
+    isOnce: true,
+    run: { together: (sides, _, podCount) => runKubernetes(sides, podCount) },
   },
   {
     row: 'everyday',

@@ -36,10 +36,10 @@ export const UNDER_KUBERNETES: HeadlineTable = {
   title: 'Under Kubernetes',
   headlines: [
     kubernetes('start of the API server on the Pods', 'API server start, s', 's'),
-    kubernetes('200 writes a second, before the Pods: p50', 'p50 ms', 'ms'),
-    kubernetes('200 writes a second, before the Pods: p99', 'p99 ms', 'ms'),
+    kubernetes('writes before the Pods: p50', 'p50 ms', 'ms'),
+    kubernetes('writes before the Pods: p99', 'p99 ms', 'ms'),
     kubernetes('the same, p99 until the watch event', 'events: p99 ms', 'ms'),
-    kubernetes('200 writes a second, with the Pods: p99', 'with the Pods: p99 ms', 'ms'),
+    kubernetes('writes with the Pods: p99', 'with the Pods: p99 ms', 'ms'),
     kubernetes('the same, p99 during a compaction', 'compaction: p99 ms', 'ms'),
     kubernetes(
       'processor time of a minute with 50 Pod updates a second',
@@ -58,6 +58,19 @@ export const UNDER_KUBERNETES: HeadlineTable = {
     failures('kill -9 of the leader: missed events', 'leader killed: missed events'),
     failures('kill -9 of the leader: ended API watches', 'leader killed: ended watches'),
   ],
+};
+
+const README_FIGURES = [
+  'p50 ms',
+  'Pod updates: CPU s',
+  'before the Pods: anonymous MB',
+  'with the Pods: anonymous MB',
+  'leader killed: pause ms',
+];
+
+export const README_TABLE: HeadlineTable = {
+  ...UNDER_KUBERNETES,
+  headlines: UNDER_KUBERNETES.headlines.filter(({ figure }) => README_FIGURES.includes(figure)),
 };
 
 export const EVERYDAY: HeadlineTable = {

@@ -1,7 +1,6 @@
 // The experiment `small-share`: new members that each have a small share of a processor, as many
 // Pods do. All clusters start at once, and each takes puts as soon as it is healthy.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../lib/base/assert.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { createPutRequest, encodePutRequest } from '../../lib/proto/gen/rpc.ts';
@@ -66,10 +65,8 @@ async function measurePuts({ name, emit }: Side, cluster: Cluster, phase: number
       failure ??= `against ${name}: ${messageOf(error)}`;
     }
   };
-  const intervalMs = 1000 / PUTS_PER_SECOND;
-  await sleep((1 + phase) * intervalMs - (performance.now() % intervalMs));
   const isOver = (sent: number): boolean => sent >= PERIODS * PERIOD_PUTS || failure !== undefined;
-  await pace(PUTS_PER_SECOND, isOver, (number) => void puts.push(send(number)));
+  await pace(PUTS_PER_SECOND, isOver, (number) => void puts.push(send(number)), phase);
   await Promise.all(puts);
   for (const connection of connections) connection.close();
   if (failure !== undefined) throw new Error(failure);
