@@ -1,9 +1,10 @@
-// Returns freed memory to the system: at intervals, and at once when a process nears its limit.
+// Returns freed memory to the system: after a quiet interval, and at once near the memory limit.
 // glibc keeps the most that each arena has ever needed, which can be hundreds of megabytes.
 
 import { cLibrary } from './c-library.ts';
 import { residentBytes } from './garbage.ts';
 import {
+  BUSY_PROCESSOR_FRACTION,
   GROWTH_BYTES_PER_MS,
   TIGHT_MEMORY_FRACTION,
   TRIM_INTERVAL_MS,
@@ -12,27 +13,30 @@ import {
 } from './limits.ts';
 import { setTimeout } from './real-timers.ts';
 
-/** Decides when. Returned pages cost a fault when they are used again, so not often. */
+/** Decides when. Returned pages cost a fault when they are used again, so not when busy. */
 export class TrimPace {
   readonly #limitBytes: number;
   /** The smallest size since the last trim began. */
   #leastBytes = 0;
-  /** The sum of the pauses since then. */
+  /** The sum of the pauses in this interval, and the processor time at its start. */
   #pausedMs = 0;
+  #processorMs = 0;
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes;
   }
 
   /** A process whose memory is all in use is trimmed early only after it has grown. */
-  isDue(sizeBytes: number): boolean {
+  isDue(sizeBytes: number, processorMs: number): boolean {
     const leastBytes = Math.min(this.#leastBytes, sizeBytes);
     const isTight =
       sizeBytes >= TIGHT_MEMORY_FRACTION * this.#limitBytes &&
       sizeBytes >= leastBytes + TRIM_STEP_FRACTION * this.#limitBytes &&
       sizeBytes < Infinity;
-    const isDue = isTight || this.#pausedMs >= TRIM_INTERVAL_MS;
-    if (isDue) this.#pausedMs = 0;
+    const isOver = this.#pausedMs >= TRIM_INTERVAL_MS;
+    const isQuiet = processorMs - this.#processorMs < BUSY_PROCESSOR_FRACTION * this.#pausedMs;
+    const isDue = isTight || (isOver && isQuiet);
+    if (isTight || isOver) [this.#pausedMs, this.#processorMs] = [0, processorMs];
     this.#leastBytes = isDue ? sizeBytes : leastBytes;
     return isDue;
   }
@@ -51,7 +55,9 @@ export function returnFreedMemory(limitBytes: number): void {
   const pace = new TrimPace(limitBytes);
   const poll = (): void => {
     const sizeBytes = residentBytes();
-    if (!pace.isDue(sizeBytes)) setTimeout(poll, pace.pauseMs(sizeBytes)).unref();
+    const { user, system } = process.cpuUsage();
+    const processorMs = (user + system) / 1000;
+    if (!pace.isDue(sizeBytes, processorMs)) setTimeout(poll, pace.pauseMs(sizeBytes)).unref();
     else {
       try {
         cLibrary().trimLater(poll);

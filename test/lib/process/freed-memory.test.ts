@@ -10,7 +10,7 @@ const MIB = 2 ** 20;
 it('trims near the limit, and again only after growth', () => {
   const pace = new TrimPace(1024 * MIB);
   const sizes = [100, 767, 770, 770, 790, 802, 600, 767, 768, Infinity, 800];
-  expect(sizes.filter((size) => pace.isDue(size * MIB))).toEqual([770, 802, 768, 800]);
+  expect(sizes.filter((size) => pace.isDue(size * MIB, size))).toEqual([770, 802, 768, 800]);
   expect([800, 668, Infinity].map((size) => Math.round(pace.pauseMs(size * MIB)))).toEqual([
     50, 105, 50,
   ]);
@@ -19,9 +19,23 @@ it('trims near the limit, and again only after growth', () => {
 
 it('trims every ten seconds far from the limit', () => {
   const pace = new TrimPace(4e9);
-  const polls = Array.from({ length: 12 }, () => (pace.isDue(1e9) ? 'trim' : pace.pauseMs(1e9)));
+  const polls = Array.from({ length: 12 }, () => (pace.isDue(1e9, 0) ? 'trim' : pace.pauseMs(1e9)));
   const round = [2000, 2000, 2000, 2000, 2000, 'trim'];
   expect(polls).toEqual([...round, ...round]);
+});
+
+it('trims a busy process only near its limit, or after a quiet interval', () => {
+  const pace = new TrimPace(40e9);
+  const isDueAfterPause = (sizeBytes, processorMs) => {
+    pace.pauseMs(1e9);
+    return pace.isDue(sizeBytes, processorMs);
+  };
+  expect([4000, 14_000, 17_000].map((ms) => isDueAfterPause(1e9, ms))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+  expect(isDueAfterPause(35e9, 27_000)).toBe(true);
 });
 
 it.runIf(process.platform === 'linux')('returns what the allocator has kept', async () => {
