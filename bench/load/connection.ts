@@ -266,6 +266,7 @@ export class Connection implements FrameSink, Caller {
 
   #writeOutput(): void {
     this.#isFlushing = false;
+    if (this.#socket.destroyed) this.#endAll('the connection was closed');
     const output = this.#writer.output;
     for (let piece = output.take(); piece !== undefined; piece = output.take()) {
       this.#socket.write(piece);

@@ -53,6 +53,13 @@ async function startEcho(): Promise<Connection> {
 }
 
 describe('Connection', () => {
+  it('fails a call that begins after the connection has closed', async () => {
+    const connection = await startEcho();
+    connection.close();
+    await expect(call(connection, '/echo/0', new Uint8Array(1))).rejects.toThrow('closed');
+    await expect(call(connection, '/echo/0', new Uint8Array(1))).rejects.toThrow('closed');
+  });
+
   it('gets answers of any size, many at once', async () => {
     const connection = await startEcho();
     const sizes = [0, 1, 100, 16_000, 70_000, 1_000_000, 3, 200_000];
