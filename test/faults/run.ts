@@ -3,19 +3,18 @@
 
 import { printLine } from '../../lib/process/output.ts';
 import { expect } from '../support/failure.ts';
-import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../support/releases.ts';
+import { builtRelease, debianEtcd } from '../support/releases.ts';
 import { runSuite } from '../support/suite.ts';
 import { CLIENT_PARTS, clientsTable } from './clients/parts.ts';
 import { measure } from './measure.ts';
 import { OUTAGE_PARTS } from './network/outages/parts.ts';
 import { NETWORK_PARTS, networkTable } from './network/parts.ts';
+import { comparedReleases, needsAnotherRun } from './runs.ts';
 import { FAULTS, type Fault, TRADE_OFFS } from './table.ts';
 import { combined, type Figures, markdownOf, type Row, summaryOf, worseCells } from './verdict.ts';
 
-const PREVIOUS = EARLIER_RELEASES[EARLIER_RELEASES.length - 1];
-const KINDS = ['ours', PREVIOUS, 'etcd'] as const;
-/** Elections are random, so a row that looks worse is judged by the median of this many runs. */
-const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;
+const RELEASES = comparedReleases(1);
+const KINDS = ['ours', ...RELEASES, 'etcd'] as const;
 
 const ROWS = FAULTS.flatMap((fault) =>
   (fault.isOnAll ? ['all'] : ['leader', 'follower']).map((role) => {
@@ -24,7 +23,7 @@ const ROWS = FAULTS.flatMap((fault) =>
 );
 
 const results = new Map<string, Row>();
-await Promise.all([builtRelease(PREVIOUS), debianEtcd()]);
+await Promise.all([...RELEASES.map((release) => builtRelease(release)), debianEtcd()]);
 await runSuite({
   title: 'faults',
   // Each lane has nine members: the servers of a row run at the same time, and share any noise.
@@ -57,12 +56,12 @@ async function compare(name: string, fault: Fault, role: string): Promise<string
     runs.push(
       settled.map((each) => (each.status === 'fulfilled' ? each.value : raise(each.reason))),
     );
-    const [ours, previous, go] = KINDS.map((_, i) => combined(runs.map((run) => run[i])));
-    const others = { [PREVIOUS]: previous, 'Go etcd': go };
+    const [ours, ...rest] = KINDS.map((_, i) => combined(runs.map((run) => run[i])));
+    const others = Object.fromEntries([...RELEASES, 'Go etcd'].map((each, i) => [each, rest[i]]));
     results.set(name, { name, title: fault.title, role, ours, others });
     const cells = worseCells(results.get(name), TRADE_OFFS);
     worse = cells.filter(({ tradeOff }) => tradeOff === undefined).map(({ text }) => text);
-  } while (runs.length < RUNS_MAX && (worse.length > 0 || runs.length % 2 === 0));
+  } while (needsAnotherRun(runs.length, worse.length > 0));
   const summary = summaryOf(results.get(name));
   expect(worse.length === 0, [...worse, summary].join('\n'));
   return summary;

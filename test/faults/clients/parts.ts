@@ -4,14 +4,13 @@ import { tableLines } from '../../../bench/runner/markdown-table.ts';
 import type { Kind } from '../../support/cluster-member.ts';
 import { expect } from '../../support/failure.ts';
 import type { Part } from '../../support/suite.ts';
+import { comparedReleases, needsAnotherRun } from '../runs.ts';
 import { ERRANDS, measure, type Waits } from './measure.ts';
 import { NUISANCES, type Nuisance, TRADE_OFFS } from './table.ts';
 import { cellOf, worseWaits } from './verdict.ts';
 
-const KINDS: readonly Kind[] = ['ours', '0.4.0', '0.3.0', 'etcd'];
+const KINDS: readonly Kind[] = ['ours', ...comparedReleases(2), 'etcd'];
 const LIMITS = { 256: 256 * 2 ** 20, none: undefined };
-/** The longest of twenty waits is noisy, so a row that looks worse is judged by its medians. */
-const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;
 const LARGE = ['put of 100 kB, with prev_kv', 'list of 2 MB'];
 const SMALL = Object.keys(ERRANDS).filter((errand) => !LARGE.includes(errand));
 
@@ -54,7 +53,7 @@ async function compare(
   const unexplained = () =>
     worseWaits(name, mediansOf(runs), TRADE_OFFS).filter(({ tradeOff }) => tradeOff === undefined);
   do runs.push(await measureAll(nuisance, memoryLimitBytes));
-  while (runs.length < RUNS_MAX && (unexplained().length > 0 || runs.length % 2 === 0));
+  while (needsAnotherRun(runs.length, unexplained().length > 0));
   const servers = mediansOf(runs);
   const worse = worseWaits(name, servers, TRADE_OFFS);
   const cells = [SMALL, ...LARGE.map((errand) => [errand])].map((errands) => {

@@ -5,17 +5,16 @@ import { join } from 'node:path';
 import { tableLines } from '../../../bench/runner/markdown-table.ts';
 import { expect } from '../../support/failure.ts';
 import { SERVER_BIN } from '../../support/paths.ts';
-import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../../support/releases.ts';
+import { builtRelease, debianEtcd } from '../../support/releases.ts';
 import type { Part } from '../../support/suite.ts';
+import { comparedReleases, needsAnotherRun } from '../runs.ts';
 import { FIGURES, type Figures, medians, meetsGoal, RULES, worseFigures } from './figures.ts';
 import { builtLoad, runTrial } from './run-trial.ts';
 import { NETWORK_ROWS, TRADE_OFFS } from './table.ts';
 
 type Row = (typeof NETWORK_ROWS)[number];
 
-const PREVIOUS = EARLIER_RELEASES[EARLIER_RELEASES.length - 1];
-/** Elections are random, so a row that looks worse is judged by the median of this many runs. */
-const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;
+const RELEASES = comparedReleases(1);
 
 /** The figures of each row that has run: ours, the previous release's and Go etcd's. */
 const results = new Map<Row, readonly Figures[]>();
@@ -40,14 +39,17 @@ export function networkTable(): string {
     head,
     rows,
   );
-  return `\nEach cell shows this release / ${PREVIOUS} / Go etcd.\n\n${lines.join('\n')}`;
+  const servers = ['this release', ...RELEASES, 'Go etcd'];
+  return `\nEach cell shows ${servers.join(' / ')}.\n\n${lines.join('\n')}`;
 }
 
 async function compare(row: Row): Promise<string> {
   const { GO_ETCD, GO_LOAD } = process.env;
   const load = GO_LOAD ?? (await builtLoad('load.go'));
-  const previous = join(await builtRelease(PREVIOUS), 'bin/etcd');
-  const servers = [SERVER_BIN, previous, GO_ETCD ?? (await debianEtcd())];
+  const previous = await Promise.all(
+    RELEASES.map(async (release) => join(await builtRelease(release), 'bin/etcd')),
+  );
+  const servers = [SERVER_BIN, ...previous, GO_ETCD ?? (await debianEtcd())];
   const runs: Figures[][] = [];
   let problems: string[];
   do {
@@ -63,7 +65,7 @@ async function compare(row: Row): Promise<string> {
     if (row.fault.cutsOff?.includes(row.role) && !meetsGoal(ours)) {
       problems.push('Go clients have not left the member after five seconds');
     }
-  } while (runs.length < RUNS_MAX && (problems.length > 0 || runs.length % 2 === 0));
+  } while (needsAnotherRun(runs.length, problems.length > 0));
   const all = results.get(row);
   const summary = [
     ...FIGURES.map((figure) => `${RULES[figure].title} ${cellOf(all, figure)}`),
