@@ -93,9 +93,7 @@ export function worseFigures(
   return FIGURES.filter((figure) => {
     if (ours[figure] <= accepted[figure]) return false;
     const { factor, margin } = RULES[figure];
-    // 0.4.0 moves plain watches to another member, which breaks some programs.
-    const rivals = figure === 'plainWatch' ? others.slice(-1) : others;
-    return rivals.some((other) => !(ours[figure] <= other[figure] * factor + margin));
+    return others.some((other) => !(ours[figure] <= other[figure] * factor + margin));
   });
 }
 
