@@ -37,8 +37,9 @@ it('a late event misses the goal, and a missing or repeated one is a violation',
   expect(() => figuresOf([...GOOD, line('watch-leader0', 1000)])).toThrow('came twice');
 });
 
-it('a plain watch may be as late as on Go etcd, and no later', () => {
+it('a plain watch may be as late as on the other servers, and no later', () => {
   const [early, late] = [2, 20].map((plainWatch) => ({ ...figuresOf(GOOD), plainWatch }));
-  expect(worseFigures(late, [early, late])).toEqual([]);
+  expect(worseFigures(late, [late, late])).toEqual([]);
+  expect(worseFigures(late, [early, late])).toEqual(['plainWatch']);
   expect(worseFigures(late, [late, early])).toEqual(['plainWatch']);
 });
