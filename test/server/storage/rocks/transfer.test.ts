@@ -2,7 +2,7 @@
 // is ever installed. Method: real stores, with the stream altered on its way. A failure means a
 // member with wrong data, or one that inherits its peer's damage.
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
@@ -24,7 +24,7 @@ function write(store, from, to) {
 }
 
 /** A compressed table, a log, and writes that come after the capture. */
-async function captured() {
+async function captured(beforeCapture = async (_store) => undefined) {
   const directory = await temporaryDirectory();
   const first = await openStore(directory);
   write(first, 2, 100);
@@ -34,6 +34,7 @@ async function captured() {
   write(store, 100, 120);
   store.deleteRevision(5, 0, false);
   store.commit();
+  await beforeCapture(store);
   let content = [];
   const files = await LinkedFiles.open({ store, onView: () => (content = contentOf(store)) });
   write(store, 120, 130);
@@ -84,6 +85,20 @@ it('installs the captured state, compressed as it was', async () => {
   expect(bytes.length).toBeLessThan(store.sizeInUseBytes() / 2);
   expect(store.liveGeneration.isCompressed).toBe(true);
   expect(store.sizeBytes() - store.sizeInUseBytes()).toBeLessThan(4096);
+});
+
+it('deletes a replaced table that the sender still had for a backup', async () => {
+  const { bytes } = await captured(async ({ garbage, liveGeneration: { path } }) => {
+    await garbage.remove();
+    writeFileSync(join(path, '000002.sst'), 'an erased value');
+  });
+  expect(bytes.includes('an erased value')).toBe(true);
+  const { store, databases, receive } = await receiver();
+  await receive(bytes, 7);
+  await databases.install(7);
+  const { path } = store.liveGeneration;
+  const hasValue = (name) => readFileSync(join(path, name)).includes('an erased value');
+  expect(readdirSync(path).filter(hasValue)).toEqual([]);
 });
 
 /** Where the content of the first file with such a name begins, and its size. */
