@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { at } from '../../lib/base/assert.ts';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import type { Entry, MemberId } from '../../server/raft/types.ts';
-import { TestCluster, type TestMember } from '../server/raft/cluster.ts';
+import { RaftCluster, type RaftMember } from '../server/raft/cluster.ts';
 
 /** A small generator (mulberry32): the walk must depend on the seed alone. */
 function generator(seed: number): (limit: number) => number {
@@ -24,7 +24,7 @@ function generator(seed: number): (limit: number) => number {
 
 /** What must stay true of the cluster as a whole, remembered across crashes. */
 class Checker {
-  readonly #cluster: TestCluster;
+  readonly #cluster: RaftCluster;
   readonly #leaders: Map<number, MemberId> = new Map();
   /** Every entry anybody ever knew to be committed, by index. */
   readonly #committed: Map<number, Entry> = new Map();
@@ -36,7 +36,7 @@ class Checker {
   #readCount = 0;
   answered = 0;
 
-  constructor(cluster: TestCluster) {
+  constructor(cluster: RaftCluster) {
     this.#cluster = cluster;
   }
 
@@ -52,7 +52,7 @@ class Checker {
     this.#seen.delete(id);
   }
 
-  startRead(member: TestMember): void {
+  startRead(member: RaftMember): void {
     const context = `read ${++this.#readCount}`;
     this.#reads.set(context, this.#committedTo);
     member.node.readIndex(utf8Bytes(context));
@@ -62,7 +62,7 @@ class Checker {
     for (const member of this.#cluster.members.values()) if (member.isUp) this.#checkMember(member);
   }
 
-  #checkMember(member: TestMember): void {
+  #checkMember(member: RaftMember): void {
     const status = member.node.status();
     const before = this.#seen.get(member.id);
     if (before !== undefined) {
@@ -91,7 +91,7 @@ class Checker {
   /**
    * State machine safety: whatever is committed at an index is the same everywhere and for ever.
    */
-  #checkCommitted(member: TestMember, from: number, to: number): void {
+  #checkCommitted(member: RaftMember, from: number, to: number): void {
     const first = Math.max(from + 1, member.node.firstIndex);
     for (let index = first; index <= to; index++) {
       const term = member.node.term(index);
@@ -106,7 +106,7 @@ class Checker {
   }
 
   /** Leader completeness: a new leader has everything that was committed before it. */
-  #checkCompleteness(leader: TestMember): void {
+  #checkCompleteness(leader: RaftMember): void {
     for (const [index, entry] of this.#committed) {
       if (index < leader.node.firstIndex) continue;
       const term = leader.node.term(index);
@@ -158,7 +158,7 @@ interface WalkOptions {
 class Walk {
   readonly #random: (limit: number) => number;
   readonly #options: WalkOptions;
-  readonly cluster: TestCluster;
+  readonly cluster: RaftCluster;
   readonly checker: Checker;
   #proposals = 0;
   #nextId: number;
@@ -169,7 +169,7 @@ class Walk {
     this.#random = generator(options.seed);
     const ids = Array.from({ length: options.members }, (_, i) => i + 1);
     this.#nextId = options.members + 1;
-    this.cluster = new TestCluster({
+    this.cluster = new RaftCluster({
       voters: ids,
       random: this.#random,
       raft: {
@@ -239,12 +239,12 @@ class Walk {
     }
   }
 
-  #pick(): TestMember {
+  #pick(): RaftMember {
     const members = [...this.cluster.members.values()];
     return at(members, this.#random(members.length));
   }
 
-  #restart(member: TestMember): void {
+  #restart(member: RaftMember): void {
     member.restart();
     this.checker.restarted(member.id);
   }

@@ -21,7 +21,7 @@ import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import type { RaftOptions } from '../../../server/raft/config.ts';
 import type { RawNode } from '../../../server/raft/raw-node.ts';
 import { type Entry, type Message, MessageType, type Ready } from '../../../server/raft/types.ts';
-import { TestCluster, type TestMember } from '../../server/raft/cluster.ts';
+import { RaftCluster, type RaftMember } from '../../server/raft/cluster.ts';
 
 const TYPE_NAMES: ReadonlyMap<number, string> = new Map(
   Object.entries(MessageType).map(([name, type]) => [type, name]),
@@ -107,7 +107,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 };
 
 export class Interpreter {
-  #cluster: TestCluster = new TestCluster({ voters: [] });
+  #cluster: RaftCluster = new RaftCluster({ voters: [] });
   #lines: string[] = [];
 
   /** Runs one command; returns what it printed. */
@@ -127,11 +127,11 @@ export class Interpreter {
     command(this, args);
   }
 
-  get cluster(): TestCluster {
+  get cluster(): RaftCluster {
     return this.#cluster;
   }
 
-  member(id: string | undefined): TestMember {
+  member(id: string | undefined): RaftMember {
     return this.#cluster.get(Number(id));
   }
 
@@ -152,19 +152,19 @@ export class Interpreter {
       ...(given.has('uncommitted') ? { maxUncommittedBytes: numberOf('uncommitted') } : {}),
     };
     const voters = Array.from({ length: count }, (_, i) => i + 1);
-    this.#cluster = new TestCluster({ voters, raft });
+    this.#cluster = new RaftCluster({ voters, raft });
   }
 
   refusal(result: { kind: 'accepted' } | { kind: 'dropped'; reason: string }): void {
     if (result.kind === 'dropped') this.#print(`dropped: ${result.reason}`);
   }
 
-  ready(member: TestMember): void {
+  ready(member: RaftMember): void {
     if (!member.node.hasReady()) this.#print(`${member.id} has nothing to do`);
     else this.#printReady(member, this.#cluster.ready(member.id));
   }
 
-  #printReady(member: TestMember, ready: Ready): void {
+  #printReady(member: RaftMember, ready: Ready): void {
     const { id } = member;
     const soft = ready.softState;
     if (soft !== undefined) this.#print(`${id} is ${soft.role}, leader ${soft.leader}`);
@@ -182,7 +182,7 @@ export class Interpreter {
     for (const message of ready.messages) this.#print(messageText(member.fill(message)));
   }
 
-  persist(member: TestMember): void {
+  persist(member: RaftMember): void {
     if (member.writes.length === 0) this.#print(`${member.id} has no write under way`);
     else member.persistOne();
   }
@@ -251,7 +251,7 @@ export class Interpreter {
     }
   }
 
-  log(member: TestMember): void {
+  log(member: RaftMember): void {
     const { node } = member;
     if (node.firstIndex > 1)
       this.#print(`... ${node.firstIndex - 1}/${node.term(node.firstIndex - 1)}`);

@@ -23,7 +23,7 @@ import { loadConfig } from '../../../server/config/config-load.ts';
 import { openPeerListeners } from '../../../server/member/peers/peer-listeners.ts';
 import { peerClientTls } from '../../../server/member/sockets/peer-client-tls.ts';
 import { MessageType } from '../../../server/raft/types.ts';
-import { message, stopAll, TestMember, until } from '../cluster/transport/harness.ts';
+import { message, stopAll, TransportMember, until } from '../cluster/transport/harness.ts';
 import { FIXTURES, temporaryFolder } from '../listen/listen-harness.ts';
 
 const KINDS = [
@@ -88,7 +88,7 @@ async function talk(calling: ServerConfig, called: ServerConfig): Promise<readon
   const listeners = await openPeerListeners(called, port, logging);
   cleanups.push(() => listeners.close(0));
   const [url = ''] = listeners.urls;
-  const caller = await TestMember.start(1n, {
+  const caller = await TransportMember.start(1n, {
     tls: peerClientTls(calling),
     timing: { redialMs: 60_000, probeIntervalMs: 20 },
   });

@@ -17,7 +17,7 @@ import { RawNode } from '../../../server/raft/raw-node.ts';
 import { EMPTY_HARD_STATE } from '../../../server/raft/restart.ts';
 import type { Entry } from '../../../server/raft/types.ts';
 import { EMPTY_CONF_STATE } from '../../support/empty-conf-state.ts';
-import { TestCluster } from '../raft/cluster.ts';
+import { RaftCluster } from '../raft/cluster.ts';
 
 const ENTRIES = 5000;
 
@@ -188,14 +188,14 @@ describe('the log in memory', () => {
 });
 
 describe('the log in memory of a leader', () => {
-  let cluster: TestCluster;
+  let cluster: RaftCluster;
 
   /**
    * A leader of three whose member 3 takes the log over, and has not heard of the last `count`
    * entries.
    */
   function leadWithLaggard(count: number, dataBytes: number): void {
-    cluster = new TestCluster({ voters: [1, 2, 3] });
+    cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.propose(1, 'a');
     cluster.settle();

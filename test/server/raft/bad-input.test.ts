@@ -23,7 +23,7 @@ import {
   MessageType,
 } from '../../../server/raft/types.ts';
 import { EMPTY_CONF_STATE } from '../../support/empty-conf-state.ts';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
 function message(type: number, fields: Partial<Message> = {}): Message {
   return { ...newDraft(type, { to: 1n, from: 2n, term: 2 }), ...fields };
@@ -46,8 +46,8 @@ function snapshot(
 }
 
 /** A member of three that follows member 2 in term 2 and has committed 4 entries. */
-function follower(): TestCluster {
-  const cluster = new TestCluster({ voters: [1, 2, 3] });
+function follower(): RaftCluster {
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
   cluster.elect(2);
   return cluster;
 }
@@ -181,7 +181,7 @@ describe('a leader ignores', () => {
     ],
     ['an order to campaign', message(MessageType.timeoutNow), 'notForThisRole'],
   ] as const)('%s', (_, bad, reason) => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     const { node } = cluster.get(1);
     expect(node.step(bad)).toEqual({ kind: 'ignored', reason });
@@ -194,7 +194,7 @@ describe('a leader ignores', () => {
     ['beyond counting', new Uint8Array(8).fill(255)],
     ['of somebody else', utf8Bytes('a context of 3.5')],
   ])('a heartbeat context %s', (_, context) => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     const { node } = cluster.get(1);
     node.readIndex(utf8Bytes('x'));
@@ -203,7 +203,7 @@ describe('a leader ignores', () => {
   });
 
   it('reads beyond what it can remember', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     const { node } = cluster.get(1);
     for (let i = 0; i < MAX_PENDING_READS; i++) node.readIndex(EMPTY_BYTES);
@@ -214,7 +214,7 @@ describe('a leader ignores', () => {
 });
 
 it('a member that denies what it acknowledged is not asked for ever', () => {
-  const cluster = new TestCluster({ voters: [1, 2, 3] });
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
   cluster.elect(1);
   const { node } = cluster.get(1);
   node.reportUnreachable(2n);
@@ -286,17 +286,17 @@ describe('a configuration is refused', () => {
 
 describe("the node's own mistakes are assertions", () => {
   it('persisting what was not handed out', () => {
-    const { node } = new TestCluster({ voters: [1] }).get(1);
+    const { node } = new RaftCluster({ voters: [1] }).get(1);
     expect(() => node.persisted(99)).toThrow(AssertionError);
   });
 
   it('applying what was not handed out', () => {
-    const { node } = new TestCluster({ voters: [1] }).get(1);
+    const { node } = new RaftCluster({ voters: [1] }).get(1);
     expect(() => node.applied(99)).toThrow(AssertionError);
   });
 
   it('compacting what is not applied', () => {
-    const { node } = new TestCluster({ voters: [1] }).get(1);
+    const { node } = new RaftCluster({ voters: [1] }).get(1);
     expect(() => node.compact(99)).toThrow(AssertionError);
   });
 });
@@ -334,7 +334,7 @@ it('no message at all makes a member throw', () => {
   });
   fc.assert(
     fc.property(fc.array(anyMessage, { maxLength: 30 }), fc.boolean(), (list, leads) => {
-      const cluster = new TestCluster({ voters: [1, 2, 3] });
+      const cluster = new RaftCluster({ voters: [1, 2, 3] });
       if (leads) cluster.elect(1);
       const { node } = cluster.get(1);
       for (const bad of list) {

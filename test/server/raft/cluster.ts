@@ -56,7 +56,7 @@ function bootstrapEntry(index: number, voter: number): Entry {
 
 type Write = Pick<Ready, 'token' | 'hardState' | 'entries' | 'snapshot'>;
 
-export class TestMember {
+export class RaftMember {
   readonly id: MemberId;
   readonly #options: RaftOptions;
   // Disk: survives a restart.
@@ -192,8 +192,8 @@ export interface ClusterOptions {
   readonly random?: (limit: number) => number;
 }
 
-export class TestCluster {
-  readonly members: Map<MemberId, TestMember> = new Map();
+export class RaftCluster {
+  readonly members: Map<MemberId, RaftMember> = new Map();
   readonly #options: ClusterOptions;
   /** In flight, in order of sending. */
   network: Message[] = [];
@@ -206,10 +206,10 @@ export class TestCluster {
   }
 
   /** Starts a member with the first entries of a new cluster, or with none when it is to join. */
-  addMember(id: number, voters: readonly number[] = []): TestMember {
+  addMember(id: number, voters: readonly number[] = []): RaftMember {
     const random = this.#options.random ?? ((): number => 0);
     const options = { id: BigInt(id), random, ...this.#options.raft };
-    const member = new TestMember(BigInt(id), options, voters);
+    const member = new RaftMember(BigInt(id), options, voters);
     this.members.set(member.id, member);
     return member;
   }
@@ -220,7 +220,7 @@ export class TestCluster {
     return count;
   }
 
-  get(id: number | MemberId): TestMember {
+  get(id: number | MemberId): RaftMember {
     return must(this.members.get(BigInt(id)), `member ${id}`);
   }
 

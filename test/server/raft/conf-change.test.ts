@@ -10,7 +10,7 @@ import { Members } from '../../../server/raft/members.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { EMPTY_CONF_STATE } from '../../support/empty-conf-state.ts';
-import { parseConfChange, TestCluster } from './cluster.ts';
+import { parseConfChange, RaftCluster } from './cluster.ts';
 
 function membersAfter(...changes: string[]): Members {
   const members = new Members({ messages: 2, bytes: 100 });
@@ -69,7 +69,7 @@ describe('learners', () => {
 
 describe('a leader', () => {
   it('is asked for one change at a time', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.proposeConfChange(1, 'learner 4');
     cluster.proposeConfChange(1, 'learner 5');
@@ -81,7 +81,7 @@ describe('a leader', () => {
   });
 
   it('that is new takes none until its predecessors entries are applied', () => {
-    const cluster = new TestCluster({ voters: [1] });
+    const cluster = new RaftCluster({ voters: [1] });
     const member = cluster.get(1);
     member.node.campaign();
     cluster.ready(1);
@@ -93,7 +93,7 @@ describe('a leader', () => {
   });
 
   it('commits at once what a smaller quorum already has', () => {
-    const cluster = new TestCluster({ voters: [1, 2] });
+    const cluster = new RaftCluster({ voters: [1, 2] });
     cluster.elect(1);
     cluster.proposeConfChange(1, 'remove 2');
     cluster.propose(1, 'a');
@@ -109,7 +109,7 @@ describe('a leader', () => {
   });
 
   it('gives up handing leadership to a member that is removed', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.partition([3], [1, 2]);
     cluster.proposeConfChange(1, 'remove 3');
@@ -123,7 +123,7 @@ describe('a leader', () => {
 describe('the last of two members', () => {
   /** 1 removes itself, logs more, and restarts. 2 has the removal, but not that it is committed. */
   function stranded(preVote: boolean) {
-    const cluster = new TestCluster({ voters: [1, 2], raft: { preVote } });
+    const cluster = new RaftCluster({ voters: [1, 2], raft: { preVote } });
     cluster.elect(1);
     cluster.proposeConfChange(1, 'remove 1');
     for (const id of [1, 2, 2]) {
@@ -169,7 +169,7 @@ describe('the last of two members', () => {
   });
 
   it('syncs the commit of a removal that waits behind other entries', () => {
-    const cluster = new TestCluster({ voters: [1, 2] });
+    const cluster = new RaftCluster({ voters: [1, 2] });
     cluster.elect(1);
     const member = cluster.get(1);
     cluster.propose(1, ...Array(MAX_COMMITTED_PER_READY).fill('a'));

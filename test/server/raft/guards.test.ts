@@ -5,10 +5,10 @@ import { expect, it } from 'vitest';
 import { createMessage } from '../../../lib/proto/gen/raft.ts';
 import { MemoryLog } from '../../../server/raft/memory-log.ts';
 import { MessageType } from '../../../server/raft/types.ts';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
 function elected() {
-  const cluster = new TestCluster({ voters: [1, 2, 3] });
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
   cluster.elect(1);
   return { cluster, node: cluster.get(1).node };
 }
@@ -40,7 +40,7 @@ it('sends no entries once it is deposed', () => {
 });
 
 it('counts only the first answer of a voter', () => {
-  const cluster = new TestCluster({ voters: [1, 2, 3], raft: { preVote: false } });
+  const cluster = new RaftCluster({ voters: [1, 2, 3], raft: { preVote: false } });
   const { node } = cluster.get(1);
   node.campaign();
   cluster.ready(1);

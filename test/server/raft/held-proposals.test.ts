@@ -8,13 +8,13 @@ import { HeldProposals } from '../../../server/raft/held-proposals.ts';
 import { HELD_PROPOSAL_BYTES_MAX } from '../../../server/raft/limits.ts';
 import { newDraft, unplacedEntry } from '../../../server/raft/messages.ts';
 import { EntryType, type Message, MessageType } from '../../../server/raft/types.ts';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
 const ELECTION_TICKS = 10;
 
 /** A leader with its successor named, which has not heard of it yet. */
-function handingOver(): TestCluster {
-  const cluster = new TestCluster({ voters: [1, 2, 3] });
+function handingOver(): RaftCluster {
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
   cluster.elect(1);
   cluster.get(1).node.transferLeadership(2n);
   return cluster;
@@ -55,7 +55,7 @@ describe('a proposal that comes while leadership moves', () => {
   });
 
   it('waits for a candidate to win', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     const { node } = cluster.get(1);
     node.campaign();
     node.step(proposal(3n, 1));
@@ -68,7 +68,7 @@ describe('a proposal that comes while leadership moves', () => {
 
 describe('what is held', () => {
   it('is forgotten after two election timeouts', () => {
-    const { node } = new TestCluster({ voters: [1, 2, 3] }).get(1);
+    const { node } = new RaftCluster({ voters: [1, 2, 3] }).get(1);
     node.step(proposal(3n, 1));
     for (let i = 0; i < 2 * ELECTION_TICKS; i++) node.tick();
     const heartbeat = newDraft(MessageType.heartbeat, { to: 1n, from: 2n, term: 9 });
@@ -78,7 +78,7 @@ describe('what is held', () => {
   });
 
   it('goes to whoever is heard from as the leader', () => {
-    const { node } = new TestCluster({ voters: [1, 2, 3] }).get(1);
+    const { node } = new RaftCluster({ voters: [1, 2, 3] }).get(1);
     node.step(proposal(3n, 5));
     node.step(newDraft(MessageType.heartbeat, { to: 1n, from: 2n, term: 9 }));
     const [passed] = node.ready().messages.filter(({ type }) => type === MessageType.prop);

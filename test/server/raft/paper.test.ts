@@ -8,12 +8,12 @@ import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { TRANSFER_CONTEXT } from '../../../server/raft/election.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { type Entry, type Message, MessageType, type Ready } from '../../../server/raft/types.ts';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
 const OPEN = { preVote: false, checkQuorum: false };
 
-function three(raft: object = OPEN): TestCluster {
-  return new TestCluster({ voters: [1, 2, 3], raft });
+function three(raft: object = OPEN): RaftCluster {
+  return new RaftCluster({ voters: [1, 2, 3], raft });
 }
 
 /** A message to member 1, from member 2 unless said otherwise. */
@@ -26,7 +26,7 @@ function entry(index: number, term: number, text = ''): Entry {
 }
 
 /** All messages that come out of member 1 once its writes are durable. */
-function answers(cluster: TestCluster): readonly Message[] {
+function answers(cluster: RaftCluster): readonly Message[] {
   const all: Message[] = [];
   const member = cluster.get(1);
   while (member.node.hasReady() || member.writes.length > 0) {
@@ -107,7 +107,7 @@ describe('5.2 Leader election', () => {
     { size: 5, granted: 0, rejected: 3, role: 'follower' },
   ])('of $size with $granted yes and $rejected no: $role', ({ size, granted, rejected, role }) => {
     const ids = Array.from({ length: size }, (_, i) => i + 1);
-    const cluster = new TestCluster({ voters: ids, raft: OPEN });
+    const cluster = new RaftCluster({ voters: ids, raft: OPEN });
     const { node } = cluster.get(1);
     node.campaign();
     answers(cluster);
@@ -151,7 +151,7 @@ describe('5.2 Leader election', () => {
   it('election timeouts are drawn from [E, 2E-1]', () => {
     const waits = new Set<number>();
     for (let draw = 0; draw < 10; draw++) {
-      const cluster = new TestCluster({ voters: [1, 2], raft: OPEN, random: () => draw });
+      const cluster = new RaftCluster({ voters: [1, 2], raft: OPEN, random: () => draw });
       let ticks = 0;
       while (cluster.get(1).node.role === 'follower') {
         cluster.tick(1);
@@ -312,7 +312,7 @@ describe('5.6 and thesis 3.8: what must be durable first', () => {
   });
 
   it('a request for votes, whose log must not shrink in a crash', () => {
-    const cluster = new TestCluster({ voters: [1, 2], raft: OPEN });
+    const cluster = new RaftCluster({ voters: [1, 2], raft: OPEN });
     cluster.get(1).node.campaign();
     waits(cluster.ready(1), answers(cluster));
   });

@@ -8,7 +8,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MAX_COMMITTED_PER_READY } from '../../../server/raft/limits.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { MessageType } from '../../../server/raft/types.ts';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
 const TINY = { maxSizePerMessageBytes: 60 };
 
@@ -16,7 +16,7 @@ const text = (value: string): Uint8Array => utf8Bytes(value);
 
 describe('a single voter', () => {
   it('becomes leader once its own vote is durable', () => {
-    const cluster = new TestCluster({ voters: [1] });
+    const cluster = new RaftCluster({ voters: [1] });
     const { node } = cluster.get(1);
     node.campaign();
     expect(node.role).toBe('candidate');
@@ -29,7 +29,7 @@ describe('a single voter', () => {
   });
 
   it('commits and applies only what is durable', () => {
-    const cluster = new TestCluster({ voters: [1] });
+    const cluster = new RaftCluster({ voters: [1] });
     cluster.elect(1);
     cluster.propose(1, 'a', 'b');
     const ready = cluster.ready(1);
@@ -48,7 +48,7 @@ describe('a single voter', () => {
 
 describe('three voters', () => {
   it('elect a leader and replicate', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.propose(1, 'a');
     cluster.propose(2, 'b');
@@ -58,7 +58,7 @@ describe('three voters', () => {
   });
 
   it('the leader sends before it persists', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.propose(1, 'a');
     const ready = cluster.ready(1);
@@ -70,7 +70,7 @@ describe('three voters', () => {
   });
 
   it('a follower acknowledges only what is durable', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.propose(1, 'a');
     cluster.ready(1);
@@ -85,7 +85,7 @@ describe('three voters', () => {
 });
 
 it('proposals of nothing are accepted and do nothing', () => {
-  const cluster = new TestCluster({ voters: [1] });
+  const cluster = new RaftCluster({ voters: [1] });
   cluster.elect(1);
   expect(cluster.get(1).node.propose([])).toEqual({ kind: 'accepted' });
   expect(cluster.get(1).node.hasReady()).toBe(false);
@@ -95,7 +95,7 @@ it('proposals of nothing are accepted and do nothing', () => {
 
 describe('what one Ready holds', () => {
   it('does not change after it was handed out', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.propose(1, 'a');
     const first = cluster.ready(1);
@@ -110,7 +110,7 @@ describe('what one Ready holds', () => {
   });
 
   it('is bounded: a long log is handed out for applying in parts', () => {
-    const cluster = new TestCluster({ voters: [1] });
+    const cluster = new RaftCluster({ voters: [1] });
     cluster.elect(1);
     const batch = Array.from({ length: MAX_COMMITTED_PER_READY + 5 }, () => text('x'));
     cluster.get(1).node.propose(batch);
@@ -122,7 +122,7 @@ describe('what one Ready holds', () => {
   });
 
   it('carries one acknowledgement for all appends of a write', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3], raft: TINY });
+    const cluster = new RaftCluster({ voters: [1, 2, 3], raft: TINY });
     cluster.elect(1);
     cluster.propose(1, 'a', 'b', 'c', 'd', 'e', 'f');
     expect(cluster.ready(1).messages.filter((m) => m.to === 2n)).toHaveLength(3);
@@ -133,7 +133,7 @@ describe('what one Ready holds', () => {
   });
 
   it('releases messages in order when a later token covers earlier ones', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     const follower = cluster.get(2).node;
     for (const command of ['a', 'b', 'c']) {
@@ -150,7 +150,7 @@ describe('what one Ready holds', () => {
   });
 
   it('repeats nothing: with everything done there is nothing more', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     for (const id of [1, 2, 3]) expect(cluster.get(id).node.hasReady()).toBe(false);
   });
@@ -158,7 +158,7 @@ describe('what one Ready holds', () => {
 
 describe('a follower passes on', () => {
   it('proposals, in messages of bounded size', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3], raft: TINY });
+    const cluster = new RaftCluster({ voters: [1, 2, 3], raft: TINY });
     cluster.elect(1);
     cluster.propose(2, 'a', 'b', 'c', 'd', 'e');
     const ready = cluster.ready(2);
@@ -169,7 +169,7 @@ describe('a follower passes on', () => {
   });
 
   it('a transfer, naming the successor as sender', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.get(2).node.transferLeadership(3n);
     const [message] = cluster.ready(2).messages;
@@ -179,7 +179,7 @@ describe('a follower passes on', () => {
   });
 
   it('reads, answered to whoever began them', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.get(3).node.readIndex(text('x'));
     cluster.settle();
@@ -193,7 +193,7 @@ describe('leadership cannot be given', () => {
     ['a stranger', 9n],
     ['a learner', 4n],
   ])('to %s', (_, id) => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.addMember(4);
     cluster.proposeConfChange(1, 'learner 4');
@@ -202,13 +202,13 @@ describe('leadership cannot be given', () => {
   });
 
   it('without a leader', () => {
-    const { node } = new TestCluster({ voters: [1, 2, 3] }).get(1);
+    const { node } = new RaftCluster({ voters: [1, 2, 3] }).get(1);
     expect(node.transferLeadership(2n)).toBe(false);
   });
 });
 
 it('a learner hears everything, votes when asked, and never campaigns', () => {
-  const cluster = new TestCluster({ voters: [1, 2] });
+  const cluster = new RaftCluster({ voters: [1, 2] });
   cluster.elect(1);
   const learner = cluster.addMember(3);
   cluster.proposeConfChange(1, 'learner 3');
@@ -229,7 +229,7 @@ it('a learner hears everything, votes when asked, and never campaigns', () => {
 it('says in the log who leads, in the words people look for', () => {
   const lines: string[] = [];
   const logger = { ...SILENT_LOGGER, info: (line: string) => void lines.push(line) };
-  const cluster = new TestCluster({ voters: [1], raft: { logger } });
+  const cluster = new RaftCluster({ voters: [1], raft: { logger } });
   cluster.elect(1);
   expect(lines).toEqual([
     '1 is starting a new election at term 1',

@@ -3,12 +3,12 @@
 // failure means wrong data for ever, or a cluster that stands still for the sake of one member.
 
 import { beforeEach, expect, it } from 'vitest';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
-let cluster: TestCluster;
+let cluster: RaftCluster;
 
 beforeEach(() => {
-  cluster = new TestCluster({ voters: [1, 2, 3] });
+  cluster = new RaftCluster({ voters: [1, 2, 3] });
   cluster.elect(1);
   cluster.propose(1, 'a', 'b');
   cluster.settle();

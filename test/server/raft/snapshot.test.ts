@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { type Entry, type Message, MessageType } from '../../../server/raft/types.ts';
-import { TestCluster } from './cluster.ts';
+import { RaftCluster } from './cluster.ts';
 
 function message(type: number, fields: Partial<Message>): Message {
   return { ...newDraft(type, { to: 1n, from: 2n, term: 2 }), ...fields };
@@ -18,8 +18,8 @@ function entry(index: number, term: number): Entry {
 }
 
 /** Member 1 of three, which has just accepted a snapshot of index 9 and entry 10 after it. */
-function installing(): TestCluster {
-  const cluster = new TestCluster({ voters: [1, 2, 3] });
+function installing(): RaftCluster {
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
   const { node } = cluster.get(1);
   const metadata = { index: 9, term: 2, confState: node.confState() };
   node.step(message(MessageType.snap, { snapshot: { data: EMPTY_BYTES, metadata } }));
@@ -82,7 +82,7 @@ describe('a snapshot being installed', () => {
   });
 
   it('brings its configuration with it', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     const { node } = cluster.get(1);
     const confState = { ...node.confState(), voters: [1n, 2n], learners: [7n] };
     const metadata = { index: 9, term: 2, confState };
@@ -93,7 +93,7 @@ describe('a snapshot being installed', () => {
 
 describe('a leader', () => {
   it('sends a snapshot only to a member that was heard from', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     cluster.get(3).crash(0);
     cluster.propose(1, 'a');
@@ -117,7 +117,7 @@ describe('a leader', () => {
   });
 
   it('whose quorum shrinks answers the reads that are confirmed by then', () => {
-    const cluster = new TestCluster({ voters: [1, 2, 3, 4] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3, 4] });
     cluster.elect(1);
     const { node } = cluster.get(1);
     cluster.proposeConfChange(1, 'remove 4');
@@ -137,7 +137,7 @@ describe('a leader', () => {
 });
 
 it('a follower commits no more than it knows to share with the leader', () => {
-  const cluster = new TestCluster({ voters: [1, 2, 3] });
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
   const { node } = cluster.get(1);
   node.step(message(MessageType.app, { index: 3, logTerm: 1, entries: [entry(4, 2)] }));
   // The leader of term 3 has committed far ahead, but entry 4 is not known to be its.

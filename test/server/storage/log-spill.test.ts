@@ -8,7 +8,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { SnapshotKeeper } from '../../../server/node/snapshot-keeper.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { LogSpill } from '../../../server/storage/log-spill.ts';
-import { TestCluster } from '../raft/cluster.ts';
+import { RaftCluster } from '../raft/cluster.ts';
 import { temporaryDirectory } from './rocks/temporary-store.ts';
 
 async function openSpill(roomBytes = Infinity) {
@@ -67,7 +67,7 @@ it.each([
   'with %s on the disk, a slow transfer ends in another only if the log is lost',
   async (_, roomBytes, count) => {
     const memory = { raftLogBytes: 1e6, catchUpBytes: 2e6 };
-    const cluster = new TestCluster({ voters: [1, 2, 3] });
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
     cluster.elect(1);
     const raft = cluster.get(1).node;
     raft.spill = (await openSpill(roomBytes)).spill;

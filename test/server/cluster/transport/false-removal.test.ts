@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { MessageType } from '../../../../server/raft/types.ts';
-import { message, stopAll, TestMember, until } from './harness.ts';
+import { message, stopAll, TransportMember, until } from './harness.ts';
 
 afterEach(stopAll);
 
@@ -21,7 +21,7 @@ it.each([
   });
   await once(peer.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => peer.close().closeAllConnections());
-  const member = await TestMember.start(1n);
+  const member = await TransportMember.start(1n);
   member.transport.addPeer(2n, [`http://127.0.0.1:${peer.address().port}`]);
   member.transport.send([message({ type: MessageType.prop, from, to: 2n })]);
   await until(() => member.raft.unreachable.length > 0);

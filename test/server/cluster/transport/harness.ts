@@ -189,7 +189,7 @@ export interface MemberOptions extends Partial<Omit<PeerTransportOptions, 'local
   readonly port?: number;
 }
 
-export class TestMember {
+export class TransportMember {
   readonly id: bigint;
   readonly raft: FakeRaft;
   readonly snapshots: FakeSnapshots;
@@ -232,8 +232,8 @@ export class TestMember {
     });
   }
 
-  static async start(id: bigint, options: MemberOptions = {}): Promise<TestMember> {
-    const member = new TestMember(id, options);
+  static async start(id: bigint, options: MemberOptions = {}): Promise<TransportMember> {
+    const member = new TransportMember(id, options);
     await new Promise<void>((resolve) => {
       member.server.listen(options.port ?? 0, '127.0.0.1', resolve);
     });
@@ -265,7 +265,7 @@ export class TestMember {
   }
 }
 
-const started: Set<TestMember> = new Set();
+const started: Set<TransportMember> = new Set();
 
 export async function stopAll(): Promise<void> {
   await Promise.all([...started].map((member) => member.stop()));
@@ -275,25 +275,25 @@ export async function stopAll(): Promise<void> {
 export async function startPair(
   a: MemberOptions = {},
   b: MemberOptions = {},
-): Promise<[TestMember, TestMember]> {
-  const first = await TestMember.start(1n, a);
-  const second = await TestMember.start(2n, b);
+): Promise<[TransportMember, TransportMember]> {
+  const first = await TransportMember.start(1n, a);
+  const second = await TransportMember.start(2n, b);
   connect(first, second);
   await streamsStand(first, second);
   return [first, second];
 }
 
-export function connect(a: TestMember, b: TestMember): void {
+export function connect(a: TransportMember, b: TransportMember): void {
   a.transport.addPeer(b.id, [b.url]);
   b.transport.addPeer(a.id, [a.url]);
 }
 
 /** Both ways, both kinds. */
-export async function streamsStand(a: TestMember, b: TestMember): Promise<void> {
+export async function streamsStand(a: TransportMember, b: TransportMember): Promise<void> {
   await until(() => hasStreams(a, b) && hasStreams(b, a));
 }
 
-function hasStreams(from: TestMember, to: TestMember): boolean {
+function hasStreams(from: TransportMember, to: TransportMember): boolean {
   return from.transport.isAttached(to.id, 'message') && from.transport.isAttached(to.id, 'msgapp');
 }
 

@@ -22,7 +22,7 @@ import {
 } from '../../../../server/cluster/transport/join-check.ts';
 import { PeerConnector } from '../../../../server/cluster/transport/peer-connector.ts';
 import type { PeerNodePort, ServerVersions } from '../../../../server/cluster/transport/types.ts';
-import { CLUSTER_ID, notingLogger, stopAll, TestMember, textOf } from './harness.ts';
+import { CLUSTER_ID, notingLogger, stopAll, TransportMember, textOf } from './harness.ts';
 
 const connector = new PeerConnector();
 const peerClient = { connector, logger: SILENT_LOGGER };
@@ -30,8 +30,8 @@ const NOWHERE = 'http://127.0.0.1:1';
 
 afterEach(stopAll);
 
-function startWith(node: Partial<PeerNodePort>): Promise<TestMember> {
-  return TestMember.start(1n, { node });
+function startWith(node: Partial<PeerNodePort>): Promise<TransportMember> {
+  return TransportMember.start(1n, { node });
 }
 
 const alice: Member = { ...newMember(7n, ['http://a:1'], false), name: 'alice' };

@@ -17,7 +17,7 @@ import { PeerConnector } from '../../../../server/cluster/transport/peer-connect
 import type { PeerNodePort } from '../../../../server/cluster/transport/types.ts';
 import { listen } from '../../../../server/listen/listen.ts';
 import type { Listeners, TlsOptions } from '../../../../server/listen/types.ts';
-import { clock, stopAll, TestMember } from './harness.ts';
+import { clock, stopAll, TransportMember } from './harness.ts';
 
 const FIXTURES = new URL('../../../fixtures/tls/', import.meta.url).pathname;
 const NOWHERE = 'http://127.0.0.1:1';
@@ -41,7 +41,7 @@ afterEach(async () => {
 
 /** The peer port as a member serves it. */
 async function startPort(renewLease: Renew, tls?: TlsOptions): Promise<Listeners> {
-  const member = await TestMember.start(1n, { node: { renewLease } });
+  const member = await TransportMember.start(1n, { node: { renewLease } });
   const listeners = await listen(
     [`${tls === undefined ? 'http' : 'https'}://127.0.0.1:0`],
     {
@@ -104,7 +104,7 @@ describe('renewals', () => {
     ['our port', async () => urlOf(await startPort(playedLeader))],
     [
       'node:http',
-      async () => (await TestMember.start(1n, { node: { renewLease: playedLeader } })).url,
+      async () => (await TransportMember.start(1n, { node: { renewLease: playedLeader } })).url,
     ],
   ];
   for (const [kind, start] of kinds) {

@@ -17,7 +17,7 @@ import {
 import { encodeFrame } from '../../../../server/cluster/transport/message-codec.ts';
 import type { PeerNodePort } from '../../../../server/cluster/transport/types.ts';
 import { type Message, MessageType } from '../../../../server/raft/types.ts';
-import { CLUSTER_ID, message, stopAll, TestMember, textOf, until } from './harness.ts';
+import { CLUSTER_ID, message, stopAll, TransportMember, textOf, until } from './harness.ts';
 
 afterEach(stopAll);
 
@@ -36,7 +36,7 @@ interface Ask {
   readonly body?: Uint8Array | string;
 }
 
-function ask(member: TestMember, path: string, question: Ask = {}): Promise<Reply> {
+function ask(member: TransportMember, path: string, question: Ask = {}): Promise<Reply> {
   const { method = 'GET', headers = {}, body } = question;
   return new Promise((resolve, reject) => {
     // node:http names no length for a GET.
@@ -75,8 +75,8 @@ function beat(changed: Partial<Message> = {}): Uint8Array {
   );
 }
 
-function startWith(node: Partial<PeerNodePort>): Promise<TestMember> {
-  return TestMember.start(1n, { node });
+function startWith(node: Partial<PeerNodePort>): Promise<TransportMember> {
+  return TransportMember.start(1n, { node });
 }
 
 describe('streams', () => {
@@ -133,7 +133,7 @@ describe('streams', () => {
   ];
   for (const [name, path, question, status, text] of refusals) {
     it(`are refused: ${name}`, async () => {
-      const member = await TestMember.start(1n);
+      const member = await TransportMember.start(1n);
       member.transport.addPeer(2n, ['http://127.0.0.1:1']);
       member.raft.removed.add(0x66n);
       const reply = await ask(member, path, { headers: raftHeaders(), ...question });
@@ -145,7 +145,10 @@ describe('streams', () => {
   }
 
   it('of a stranger leave its addresses behind', async () => {
-    const [member, stranger] = [await TestMember.start(1n), await TestMember.start(0x99n)];
+    const [member, stranger] = [
+      await TransportMember.start(1n),
+      await TransportMember.start(0x99n),
+    ];
     const headers = raftHeaders({ 'X-Server-From': '99', 'X-PeerURLs': stranger.url });
     await ask(member, '/raft/stream/message/99', { headers });
     member.transport.send([
@@ -156,7 +159,7 @@ describe('streams', () => {
   });
 
   it('of a stranger with nonsense addresses are refused like others', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const bad = ['not a url', 'http://a/b', ',,,', 'ftp://x:1', 'http://nohost', 'x'.repeat(5000)];
     for (const urls of bad) {
       const headers = raftHeaders({ 'X-Server-From': '99', 'X-PeerURLs': urls });
@@ -165,7 +168,7 @@ describe('streams', () => {
   });
 
   it('flush their head at once and stay open', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     member.transport.addPeer(2n, ['http://127.0.0.1:1']);
     const socket = createConnection(member.port, '127.0.0.1');
     const lines = Object.entries(raftHeaders()).map(([name, value]) => `${name}: ${value}`);
@@ -183,18 +186,21 @@ describe('streams', () => {
 });
 
 describe('POST /raft', () => {
-  const post = (member: TestMember, body: Uint8Array, headers = raftHeaders()): Promise<Reply> =>
-    ask(member, '/raft', { method: 'POST', headers, body });
+  const post = (
+    member: TransportMember,
+    body: Uint8Array,
+    headers = raftHeaders(),
+  ): Promise<Reply> => ask(member, '/raft', { method: 'POST', headers, body });
 
   it('hands a message to raft', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const reply = await post(member, beat({ commit: 5 }));
     expect([reply.status, reply.text]).toEqual([204, '']);
     expect(member.raft.messages[0]).toMatchObject({ type: MessageType.heartbeat, commit: 5 });
   });
 
   it('drops local and unknown types without a word', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     for (const type of [0, 1, 10, 11, 12, 19, 20, 21, 22, 23, 1000, -1]) {
       expect((await post(member, beat({ type }))).status).toBe(204);
     }
@@ -202,13 +208,13 @@ describe('POST /raft', () => {
   });
 
   it('drops snapshots, which never come without a database', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     expect((await post(member, beat({ type: MessageType.snap }))).status).toBe(204);
     expect(member.raft.messages).toEqual([]);
   });
 
   it('refuses only removed senders in the words that stop a member', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     member.raft.removed.add(2n);
     const removed = await post(member, beat());
     expect([removed.status, removed.text]).toEqual([
@@ -222,13 +228,13 @@ describe('POST /raft', () => {
   });
 
   it('refuses what is no message', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const reply = await post(member, Uint8Array.of(0x3a, 0xff, 0x01));
     expect([reply.status, reply.text]).toEqual([400, 'error unmarshalling raft message\n']);
   });
 
   it('says when raft could not take it', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     member.raft.outcome = { kind: 'failed', reason: 'stopping' };
     const reply = await post(member, beat());
     expect([reply.status, reply.text]).toEqual([500, 'error processing raft message\n']);
@@ -236,7 +242,7 @@ describe('POST /raft', () => {
   });
 
   it('checks cluster and method first', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const reply = await post(member, beat(), raftHeaders({ 'X-Etcd-Cluster-ID': '1' }));
     expect([reply.status, reply.text]).toEqual([412, 'cluster ID mismatch\n']);
     const get = await ask(member, '/raft', { headers: raftHeaders() });
@@ -244,7 +250,7 @@ describe('POST /raft', () => {
   });
 
   it('survives requests that are cut off', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const lines = Object.entries(raftHeaders()).map(([name, value]) => `${name}: ${value}`);
     for (const path of ['/raft', '/raft/snapshot', '/leases', '/leases/internal']) {
       const socket = createConnection(member.port, '127.0.0.1');
@@ -260,7 +266,7 @@ describe('POST /raft', () => {
 });
 
 describe('POST /raft/snapshot', () => {
-  const post = (member: TestMember, body: Uint8Array): Promise<Reply> =>
+  const post = (member: TransportMember, body: Uint8Array): Promise<Reply> =>
     ask(member, '/raft/snapshot', { method: 'POST', headers: raftHeaders(), body });
   const confState = {
     voters: [1n],
@@ -273,14 +279,14 @@ describe('POST /raft/snapshot', () => {
   const snap = message({ type: MessageType.snap, from: 2n, to: 1n, term: 2, snapshot });
 
   it('takes the message and what is behind it', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const reply = await post(member, Buffer.concat([encodeFrame(snap), Buffer.alloc(1000, 7)]));
     expect([reply.status, reply.text]).toEqual([204, '']);
     expect(member.snapshots.received[0]).toMatchObject({ message: snap, sizeBytes: 1000 });
   });
 
   it('refuses other messages, none, and those that are too large', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const beats = encodeFrame(message({ type: MessageType.heartbeat, from: 2n, to: 1n, term: 1 }));
     const wrong = await post(member, beats);
     expect([wrong.status, wrong.text]).toEqual([400, 'wrong raft message type\n']);
@@ -298,7 +304,7 @@ describe('POST /raft/snapshot', () => {
   });
 
   it('says why it could not be saved', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     member.snapshots.onChunk = () => Promise.reject(new Error('disk full'));
     const reply = await post(member, Buffer.concat([encodeFrame(snap), Buffer.alloc(10)]));
     expect([reply.status, reply.text]).toEqual([500, 'failed to save KV snapshot (disk full)\n']);
@@ -316,7 +322,7 @@ describe('questions', () => {
   const learner = { ...voter, id: 5n, isLearner: true, name: '', clientUrls: [] };
 
   it('probing', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     const reply = await ask(member, '/raft/probing');
     expect(reply.status).toBe(200);
     expect(reply.text).toMatch(/^\{"OK":true,"Now":"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z"\}\n$/);
@@ -336,7 +342,7 @@ describe('questions', () => {
   });
 
   it('version', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     expect((await ask(member, '/version')).text).toBe(
       '{"etcdserver":"3.7.1","etcdcluster":"3.7.0","storage":"3.7.0"}',
     );
@@ -469,7 +475,7 @@ describe('questions', () => {
   });
 
   it('anything else', async () => {
-    const member = await TestMember.start(1n);
+    const member = await TransportMember.start(1n);
     for (const path of ['/', '/v2/keys', '/raft/', '/raft/other', '/health', '/members/']) {
       const reply = await ask(member, path);
       expect([reply.status, reply.text]).toEqual([404, '404 page not found\n']);

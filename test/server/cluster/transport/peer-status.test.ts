@@ -4,12 +4,12 @@
 import type { Socket } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { MessageType } from '../../../../server/raft/types.ts';
-import { entry, message, stopAll, streamsStand, TestMember, until } from './harness.ts';
+import { entry, message, stopAll, streamsStand, TransportMember, until } from './harness.ts';
 
 afterEach(stopAll);
 
 it('stays active when an earlier POST fails', async () => {
-  const [a, b] = [await TestMember.start(1n), await TestMember.start(2n)];
+  const [a, b] = [await TransportMember.start(1n), await TransportMember.start(2n)];
   const [serve] = b.server.listeners('request');
   let held: Socket | undefined;
   b.server.removeAllListeners('request').on('request', (request, response) => {

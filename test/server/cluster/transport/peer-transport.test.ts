@@ -20,7 +20,7 @@ import {
   startPair,
   stopAll,
   streamsStand,
-  TestMember,
+  TransportMember,
   textOf,
   until,
 } from './harness.ts';
@@ -120,8 +120,8 @@ describe('sending', () => {
   });
 
   it('posts while there are no streams', async () => {
-    const a = await TestMember.start(1n);
-    const b = await TestMember.start(2n);
+    const a = await TransportMember.start(1n);
+    const b = await TransportMember.start(2n);
     // b knows nobody, so it gives no stream; a's messages come by POST.
     a.transport.addPeer(2n, [b.url]);
     a.transport.send([heartbeat(7)]);
@@ -131,13 +131,13 @@ describe('sending', () => {
   });
 
   it('answers a sender it did not know at the addresses the sender named', async () => {
-    const b = await TestMember.start(2n);
-    const c = await TestMember.start(3n);
+    const b = await TransportMember.start(2n);
+    const c = await TransportMember.start(3n);
     let isCalled = false;
     c.server.on('request', () => {
       isCalled = true;
     });
-    const d = await TestMember.start(1n, { localPeerUrls: [c.url] });
+    const d = await TransportMember.start(1n, { localPeerUrls: [c.url] });
     d.transport.addPeer(2n, [b.url]);
     d.transport.send([heartbeat(1)]);
     await b.raft.received(1);
@@ -167,7 +167,7 @@ describe('losing connections', () => {
     const { port } = b;
     await b.stop();
     await until(() => a.transport.activeSince(2n) === undefined);
-    const again = await TestMember.start(2n, { port });
+    const again = await TransportMember.start(2n, { port });
     again.transport.addPeer(1n, [a.url]);
     await streamsStand(a, again);
     a.transport.send([append(0, 3), heartbeat(1)]);
@@ -203,8 +203,8 @@ describe('losing connections', () => {
   });
 
   it('tries the next address when one does not answer', async () => {
-    const a = await TestMember.start(1n);
-    const b = await TestMember.start(2n);
+    const a = await TransportMember.start(1n);
+    const b = await TransportMember.start(2n);
     a.transport.addPeer(2n, ['http://127.0.0.1:1', b.url]);
     b.transport.addPeer(1n, [a.url]);
     await streamsStand(a, b);
@@ -218,8 +218,8 @@ describe('losing connections', () => {
     // As slow as it gets: only being heard can end a dial here.
     const slow = { dialTimeoutMs: 60_000, streamSilenceMs: 60_000, probeIntervalMs: 60_000 };
     const timing = { ...slow, patienceMs: 20 };
-    const a = await TestMember.start(1n, { timing });
-    const b = await TestMember.start(2n, { timing });
+    const a = await TransportMember.start(1n, { timing });
+    const b = await TransportMember.start(2n, { timing });
     const held: Socket[] = [];
     let isListening = false;
     const front = createProxy((socket) => {
@@ -242,9 +242,9 @@ describe('losing connections', () => {
 
   it('gives up a stream that says nothing', async () => {
     const logger = notingLogger();
-    const a = await TestMember.start(1n, { timing: { streamSilenceMs: 60 }, logger });
+    const a = await TransportMember.start(1n, { timing: { streamSilenceMs: 60 }, logger });
     // Its writers never beat.
-    const b = await TestMember.start(2n, { timing: { linkHeartbeatMs: 60_000 } });
+    const b = await TransportMember.start(2n, { timing: { linkHeartbeatMs: 60_000 } });
     connect(a, b);
     await until(() => logger.lines.filter((line) => line.startsWith('lost TCP')).length >= 4);
     // And asks again each time.
@@ -254,8 +254,8 @@ describe('losing connections', () => {
   it('gives up its streams to a silent peer too, which would swallow what is sent', async () => {
     const errors = [];
     const logger = { ...notingLogger(), warn: (_, fields) => errors.push(fields?.error) };
-    const a = await TestMember.start(1n, { timing: { streamSilenceMs: 200 } });
-    const b = await TestMember.start(2n, { timing: { linkHeartbeatMs: 60_000 }, logger });
+    const a = await TransportMember.start(1n, { timing: { streamSilenceMs: 200 } });
+    const b = await TransportMember.start(2n, { timing: { linkHeartbeatMs: 60_000 }, logger });
     connect(a, b);
     // Only a reader reports that, once the other member has ended the stream.
     await until(() => errors.includes('EOF'));
@@ -264,7 +264,7 @@ describe('losing connections', () => {
 
   it('gives up a stream of garbage, and asks again', async () => {
     const logger = notingLogger();
-    const a = await TestMember.start(1n, { logger });
+    const a = await TransportMember.start(1n, { logger });
     let asked = 0;
     const liar = createServer((request, response) => {
       asked++;
@@ -304,8 +304,8 @@ describe('losing connections', () => {
 
   it('keeps asking a peer of another cluster, and is not stopped by it', async () => {
     const logger = notingLogger();
-    const a = await TestMember.start(1n, { logger });
-    const b = await TestMember.start(2n, { clusterId: 99n });
+    const a = await TransportMember.start(1n, { logger });
+    const b = await TransportMember.start(2n, { clusterId: 99n });
     connect(a, b);
     a.transport.send([heartbeat(1)]);
     await a.raft.until(() => a.raft.unreachable.length > 0);
@@ -320,7 +320,7 @@ describe('losing connections', () => {
   it('replaces a stream by a newer one', async () => {
     const [a, b] = await startPair();
     // A second member with the id of b asks for its streams.
-    const twin = await TestMember.start(2n);
+    const twin = await TransportMember.start(2n);
     twin.transport.addPeer(1n, [a.url]);
     await until(() => {
       a.transport.send([heartbeat(1)]);
@@ -345,7 +345,7 @@ describe('overflow', () => {
   });
 
   it('drops what exceeds the POSTs', async () => {
-    const a = await TestMember.start(1n);
+    const a = await TransportMember.start(1n);
     a.transport.addPeer(2n, ['http://127.0.0.1:1']);
     for (let i = 0; i < 100; i++) a.transport.send([heartbeat(i)]);
     // One report for all that were dropped, and one for each POST that failed.
@@ -353,7 +353,7 @@ describe('overflow', () => {
   });
 
   it('gives up a stream whose peer does not read, and tells raft', async () => {
-    const a = await TestMember.start(1n, { timing: { streamSilenceMs: 100 } });
+    const a = await TransportMember.start(1n, { timing: { streamSilenceMs: 100 } });
     a.transport.addPeer(2n, ['http://127.0.0.1:1']);
     const socket = await askForStream(a, '/raft/stream/msgapp/2');
     await until(() => a.transport.isAttached(2n, 'msgapp'));
@@ -370,7 +370,7 @@ describe('overflow', () => {
 });
 
 /** A stream to a peer that only asks. */
-async function askForStream(member: TestMember, path: string): Promise<Socket> {
+async function askForStream(member: TransportMember, path: string): Promise<Socket> {
   const socket = createConnection(member.port, '127.0.0.1');
   const headers = [
     'Host: x',
@@ -410,7 +410,7 @@ it.each([
   ['is suspended', true],
   ['does not know this member', false],
 ])('reuses its connections to a peer that %s', async (_, isSuspended) => {
-  const [a, b] = [await TestMember.start(1n), await TestMember.start(2n)];
+  const [a, b] = [await TransportMember.start(1n), await TransportMember.start(2n)];
   b.transport.setSuspended(isSuspended);
   let [connectionCount, dialCount] = [0, 0];
   b.server.on('connection', () => connectionCount++);

@@ -4,7 +4,7 @@
 // elections during snapshots, or a follower that is never sent one again.
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Message, MessageType } from '../../../../server/raft/types.ts';
-import { message, startPair, stopAll, TestMember, until } from './harness.ts';
+import { message, startPair, stopAll, TransportMember, until } from './harness.ts';
 
 afterEach(stopAll);
 
@@ -168,8 +168,8 @@ describe('a snapshot', () => {
   });
 
   it('is one of at most 16', async () => {
-    const a = await TestMember.start(1n);
-    const b = await TestMember.start(2n);
+    const a = await TransportMember.start(1n);
+    const b = await TransportMember.start(2n);
     a.transport.addPeer(2n, [b.url]);
     let ends: (() => void)[] = [];
     a.snapshots.chunks = async function* () {

@@ -13,7 +13,7 @@ import { listen } from '../../../../server/listen/listen.ts';
 import type { Listeners } from '../../../../server/listen/types.ts';
 import { type Message, MessageType } from '../../../../server/raft/types.ts';
 import { FIXTURES } from '../../listen/listen-harness.ts';
-import { clock, message, stopAll, streamsStand, TestMember, until } from './harness.ts';
+import { clock, message, stopAll, streamsStand, TransportMember, until } from './harness.ts';
 
 const cleanups: (() => Promise<void>)[] = [];
 
@@ -49,8 +49,8 @@ async function listenTls(nodeHttp: Server): Promise<Listeners> {
   return listeners;
 }
 
-async function startSecure(id: bigint, tls: PeerTls): Promise<[TestMember, string]> {
-  const member = await TestMember.start(id, { tls });
+async function startSecure(id: bigint, tls: PeerTls): Promise<[TransportMember, string]> {
+  const member = await TransportMember.start(id, { tls });
   const listeners = await listenTls(member.server);
   return [member, listeners.urls[0] ?? ''];
 }
