@@ -24,7 +24,8 @@ import { freePorts } from '../support/free-ports.ts';
 import { checkLazyFeatures } from '../support/lazy-features.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
-import { Tally } from '../support/tally.ts';
+import { runSuite } from '../support/suite.ts';
+import type { Tally } from '../support/tally.ts';
 import { checkInstalls } from './installs.ts';
 import { recipeExamples } from './recipe-examples.ts';
 
@@ -44,16 +45,40 @@ interface Packed {
   readonly files: readonly { readonly path: string }[];
 }
 
-const tally = new Tally('package');
-const folder = mkdtempSync(join(tmpdir(), 'etcd-package-'));
-try {
-  await tally.tell('the package', checkPackage);
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
-await tally.finish();
+const PARTS: Readonly<Record<string, (steps: Tally, archive: string) => Promise<unknown>>> = {
+  lint: lintPackage,
+  project: checkFullProject,
+  'small-project': checkSmallProject,
+  features: checkFeatures,
+  installs: (steps) => checkInstalls(steps, folder),
+  'api-docs': (steps) =>
+    steps.run('every export is documented', () =>
+      run(ROOT, process.execPath, ['dist/scripts/gen-api-docs.js', '--emit', 'none']),
+    ),
+};
 
-async function checkPackage(steps: Tally): Promise<void> {
+/** Both are set before the parts run. */
+let folder: string;
+let packed: Packed;
+
+await runSuite({
+  title: 'package',
+  parts: Object.entries(PARTS).map(([name, check]) => ({
+    name,
+    run: (tally) => tally.tell(name, (steps) => check(steps, join(folder, packed.filename))),
+  })),
+  async around(_tally, runParts) {
+    folder = mkdtempSync(join(tmpdir(), 'etcd-package-'));
+    try {
+      packed = await pack();
+      await runParts();
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  },
+});
+
+async function pack(): Promise<Packed> {
   await run(ROOT, process.execPath, ['dist/scripts/build-package.js']);
   const packing = await run(join(ROOT, 'dist/package'), 'npm', [
     'pack',
@@ -61,27 +86,27 @@ async function checkPackage(steps: Tally): Promise<void> {
     '--pack-destination',
     folder,
   ]);
-  const [packed] = JSON.parse(packing.slice(packing.indexOf('['))) as readonly Packed[];
-  if (packed === undefined) throw new Error(`npm packed nothing: ${packing}`);
-  const archive = join(folder, packed.filename);
+  const [first] = JSON.parse(packing.slice(packing.indexOf('['))) as readonly Packed[];
+  if (first === undefined) throw new Error(`npm packed nothing: ${packing}`);
+  return first;
+}
+
+async function lintPackage(steps: Tally, archive: string): Promise<void> {
   await steps.run('has programs and modules, and no tests', async () => contentOf(packed));
   await steps.run('publint', () => run(folder, toolPath('publint'), ['--strict', archive]));
   await steps.run('are the types wrong', async () => {
     await run(folder, toolPath('attw'), [archive, '--format', 'ascii']);
     return '';
   });
+}
+
+async function checkFullProject(steps: Tally, archive: string): Promise<void> {
   const project = mkdtempSync(join(folder, 'project-'));
   cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
   await run(project, 'npm', [...INSTALL, archive, ...EXAMPLES_NEED]);
   await checkProject(steps, project);
   await compileServerPages(steps, project);
-  await checkSmallProject(steps, archive);
-  await checkFeatures(steps, archive);
-  await checkInstalls(steps, folder);
-  await steps.run('every export is documented', () =>
-    run(ROOT, process.execPath, ['dist/scripts/gen-api-docs.js', '--emit', 'none']),
-  );
 }
 
 function contentOf({ files, unpackedSize: size }: Packed): string {
