@@ -31,6 +31,7 @@ import { stopAll, stopRunning } from './processes.ts';
 import { runRatcheting } from './ratcheting.ts';
 import { runRemedies } from './remedies.ts';
 import { runRules } from './rules.ts';
+import { PROCEDURES } from './shipped/procedures.ts';
 import { runStorage } from './storage/storage.ts';
 import { chooseScenarios, runScenarios, scenariosOfToday } from './suite.ts';
 
@@ -220,5 +221,16 @@ async function openLoopback(assets: string, folder: string): Promise<Loopback> {
   return { assets, folder, plane, kube };
 }
 
+/** One line of arguments for each part. They share their Kubernetes, so `runSuite` does not fit. */
+function partNames(): string[] {
+  const onNodes = ['examples', 'combinations', ...PROCEDURES.map(({ name }) => name)];
+  return [
+    ...[...Object.keys(STORIES), 'many', 'oldest', 'storage'],
+    ...chooseScenarios([]).map(({ id }) => id),
+    ...['nodes', ...onNodes.map((name) => `nodes ${name}`)],
+  ];
+}
+
 // Last: the stories above are there only now.
-await main();
+if (process.argv.includes('--list')) printLine(partNames().join('\n'));
+else await main();
