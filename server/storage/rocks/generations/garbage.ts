@@ -11,6 +11,7 @@ import { checkRoom, neededBytes, reclaim } from './reclaim.ts';
 export interface GarbageHost {
   readonly liveGeneration: Generation;
   readonly hasOldLayout: boolean;
+  readonly replacer: { whenReplaced(): Promise<void> };
   sizeInUseBytes(): number;
   rewrite(): Promise<void>;
 }
@@ -99,6 +100,8 @@ export class Garbage {
     try {
       await this.removeBy(async () => {
         this.#stale = await reclaim(live, inUseBytes);
+        // A clone that is about to go live may have linked the old tables.
+        await this.#store.replacer.whenReplaced();
         if (live !== this.#store.liveGeneration) throw new Error('the store was replaced');
       });
     } catch (error) {
