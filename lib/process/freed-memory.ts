@@ -1,10 +1,11 @@
 // Returns freed memory to the system: after a quiet interval, and at once near the memory limit.
 // glibc keeps the most that each arena has ever needed, which can be hundreds of megabytes.
 
+import { performance } from 'node:perf_hooks';
 import { cLibrary } from './c-library.ts';
 import { residentBytes } from './garbage.ts';
 import {
-  BUSY_PROCESSOR_FRACTION,
+  BUSY_LOOP_FRACTION,
   GROWTH_BYTES_PER_MS,
   TIGHT_MEMORY_FRACTION,
   TRIM_INTERVAL_MS,
@@ -18,25 +19,25 @@ export class TrimPace {
   readonly #limitBytes: number;
   /** The smallest size since the last trim began. */
   #leastBytes = 0;
-  /** The sum of the pauses in this interval, and the processor time at its start. */
+  /** The sum of the pauses in this interval, and the event loop's busy time at its start. */
   #pausedMs = 0;
-  #processorMs = 0;
+  #busyMs = 0;
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes;
   }
 
   /** A process whose memory is all in use is trimmed early only after it has grown. */
-  isDue(sizeBytes: number, processorMs: number): boolean {
+  isDue(sizeBytes: number, busyMs: number): boolean {
     const leastBytes = Math.min(this.#leastBytes, sizeBytes);
     const isTight =
       sizeBytes >= TIGHT_MEMORY_FRACTION * this.#limitBytes &&
       sizeBytes >= leastBytes + TRIM_STEP_FRACTION * this.#limitBytes &&
       sizeBytes < Infinity;
     const isOver = this.#pausedMs >= TRIM_INTERVAL_MS;
-    const isQuiet = processorMs - this.#processorMs < BUSY_PROCESSOR_FRACTION * this.#pausedMs;
+    const isQuiet = busyMs - this.#busyMs < BUSY_LOOP_FRACTION * this.#pausedMs;
     const isDue = isTight || (isOver && isQuiet);
-    if (isTight || isOver) [this.#pausedMs, this.#processorMs] = [0, processorMs];
+    if (isTight || isOver) [this.#pausedMs, this.#busyMs] = [0, busyMs];
     this.#leastBytes = isDue ? sizeBytes : leastBytes;
     return isDue;
   }
@@ -55,9 +56,9 @@ export function returnFreedMemory(limitBytes: number): void {
   const pace = new TrimPace(limitBytes);
   const poll = (): void => {
     const sizeBytes = residentBytes();
-    const { user, system } = process.cpuUsage();
-    const processorMs = (user + system) / 1000;
-    if (!pace.isDue(sizeBytes, processorMs)) setTimeout(poll, pace.pauseMs(sizeBytes)).unref();
+    // Unlike processor time, this includes the waits under a CPU limit.
+    const busyMs = performance.eventLoopUtilization().active;
+    if (!pace.isDue(sizeBytes, busyMs)) setTimeout(poll, pace.pauseMs(sizeBytes)).unref();
     else {
       try {
         cLibrary().trimLater(poll);

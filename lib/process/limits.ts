@@ -30,8 +30,8 @@ export const TRIM_POLL_MS_MIN = 50;
 /** Freed memory is returned this often, far from the limit too. */
 export const TRIM_INTERVAL_MS = 10_000;
 
-/** A process that takes this much of a processor would use the returned pages again at once. */
-export const BUSY_PROCESSOR_FRACTION: number = 1 / 3;
+/** A process whose event loop is this busy would use the returned pages again at once. */
+export const BUSY_LOOP_FRACTION: number = 1 / 3;
 
 /** The part of the limit by which a process grows between two trims. */
 export const TRIM_STEP_FRACTION: number = 1 / 32;

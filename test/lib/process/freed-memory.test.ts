@@ -26,9 +26,9 @@ it('trims every ten seconds far from the limit', () => {
 
 it('trims a busy process only near its limit, or after a quiet interval', () => {
   const pace = new TrimPace(40e9);
-  const isDueAfterPause = (sizeBytes, processorMs) => {
+  const isDueAfterPause = (sizeBytes, busyMs) => {
     pace.pauseMs(1e9);
-    return pace.isDue(sizeBytes, processorMs);
+    return pace.isDue(sizeBytes, busyMs);
   };
   expect([4000, 14_000, 17_000].map((ms) => isDueAfterPause(1e9, ms))).toEqual([
     false,
