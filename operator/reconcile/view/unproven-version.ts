@@ -8,6 +8,7 @@ import { isNodeDeleted, nodeOf } from './member-node.ts';
 import { closureOf } from './node-filters.ts';
 import { podVersion } from './outcomes.ts';
 import { hasFullVolume, hasShortDisk } from './pod-problems.ts';
+import { VOTERS_TO_HIDE_A_STOP } from './quorum.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
@@ -27,7 +28,7 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
   // A roll begins with members that are short of space. If one runs out, the version is innocent.
   const hasSteppedBack = hasShortDisk(member) && member.answer?.disk?.fitness === 'unavailable';
   if (hasSteppedBack || hasFullVolume(member)) return false;
-  if (isKeptOutByNode(view, member, pod)) return false;
+  if (isKeptOutByNode(view, member, pod) && !wouldStrandTheRest(view, pod)) return false;
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
     other !== member && other.isPodReady && other.pod ? podVersion(other.pod.metadata) : [],
@@ -52,6 +53,15 @@ function isKeptOutByNode(view: ClusterView, member: MemberView, pod: Pod): boole
   // The former version may have tolerated a taint that this one does not.
   const tolerations = view.members.flatMap((each) => each.pod?.spec.tolerations ?? []);
   return !node.isReady || closureOf(node, tolerations) !== undefined;
+}
+
+/**
+ * True if the member would get no successor, and other nodes are closed too. The roll might then
+ * restart one of the last two voters on such a node, which ends the quorum.
+ */
+function wouldStrandTheRest({ spec }: ClusterView, pod: Pod): boolean {
+  const { cordoned, tainted, full } = schedulerReportOf(pod);
+  return spec.replicas < VOTERS_TO_HIDE_A_STOP && cordoned + tainted + full > 1;
 }
 
 /** The parts of a Pod by which the scheduler filters nodes, apart from its data volume. */

@@ -54,6 +54,12 @@ export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   'A node without room': product(['local no-room one-node'], SPARES, ['closed', 'drained'], EVENTS),
   'One circumstance': product(SITUATIONS, SINGLES),
   'Two circumstances': product(['local cordon one-node spare drained quiet'], PAIRS),
+  'A roll with a scale-in': product(
+    ['local'],
+    CLOSURES,
+    ['all-nodes spare closed', 'all-nodes spare drained', 'all-nodes no-spare closed', 'new-pool'],
+    ['roll scale-in', 'roll scale-in unread'],
+  ),
   'Upgrades of all nodes': [
     ...product(VOLUMES, CLOSURES, UPGRADES),
     ...product(
