@@ -191,7 +191,7 @@ const MEMBER: readonly FlagRow[] = [
     'grpc-keepalive-interval',
     'duration',
     '2h0m0s',
-    'Interval of server pings to idle clients (0: disabled). With TLS, it needs --listen-client-http-urls.',
+    'Interval of server pings to idle clients (0: disabled).',
   ],
   [
     'grpc-keepalive-timeout',

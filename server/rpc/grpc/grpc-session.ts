@@ -33,7 +33,7 @@ export class GrpcSession implements CallHost {
   readonly smallRequests: CallClient = { owner: undefined };
   nowMs: number;
   readonly #connection: SessionConnection;
-  readonly #keepalive: Keepalive | undefined;
+  readonly #keepalive: Keepalive;
   /** Open streaming calls, which shutdown must end. */
   readonly streams: Set<ServerCall> = new Set();
   #unaryCount = 0;
@@ -51,8 +51,7 @@ export class GrpcSession implements CallHost {
     this.nowMs = server.clock.monotonicMs();
     this.server = server;
     this.#connection = connection;
-    const isExempt = peer.secure && server.keepalive.exemptsTls === true;
-    this.#keepalive = isExempt ? undefined : new Keepalive(server.keepalive, this.nowMs);
+    this.#keepalive = new Keepalive(server.keepalive, this.nowMs);
   }
 
   get disconnected(): boolean {
@@ -67,7 +66,7 @@ export class GrpcSession implements CallHost {
   /** Called before received data is processed. */
   onReceived(): void {
     this.nowMs = this.server.clock.monotonicMs();
-    this.#keepalive?.onReceived(this.nowMs);
+    this.#keepalive.onReceived(this.nowMs);
   }
 
   /** The connection is gone, and every call in flight was cancelled. */
@@ -82,7 +81,7 @@ export class GrpcSession implements CallHost {
 
   /** Once a second. */
   tickKeepalive(nowMs: number): void {
-    const action = this.#keepalive?.tick(nowMs);
+    const action = this.#keepalive.tick(nowMs);
     if (action === 'ping') this.#connection.ping();
     else if (action === 'close')
       this.#connection.goAwayNow(ErrorCode.noError, 'keepalive ping not acked within timeout');
@@ -101,7 +100,7 @@ export class GrpcSession implements CallHost {
   }
 
   onPing(): void {
-    if (this.#keepalive === undefined) return;
+    if (this.peer.secure && this.server.keepalive.exemptsTls === true) return;
     const connection = this.#connection;
     const { activeStreams, responseFrameCount } = connection;
     if (this.#keepalive.onPing(this.nowMs, activeStreams, responseFrameCount)) return;

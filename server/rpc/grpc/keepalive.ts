@@ -8,7 +8,7 @@ export interface KeepaliveOptions {
   readonly minTimeMs: number;
   /** True allows minTimeMs also without open streams. */
   readonly permitWithoutStream: boolean;
-  /** True if none of this applies to connections with TLS. */
+  /** True if clients with TLS may ping freely. */
   readonly exemptsTls?: boolean;
   /** Silence after which the server pings. It never does if this or `timeoutMs` is 0. */
   readonly intervalMs: number;

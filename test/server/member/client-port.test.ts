@@ -28,6 +28,14 @@ it.each([
   expect(reason).toBe(isLimited ? 'too_many_pings' : undefined);
 });
 
+it('--grpc-keepalive-interval applies to a TLS port', async () => {
+  member = await ServerProcess.start(['--auto-tls', '--grpc-keepalive-interval=1s'], 'https');
+  const session = connect(`https://${member.endpoint}`, { rejectUnauthorized: false });
+  const [payload] = await once(session, 'ping');
+  session.destroy();
+  expect(payload).toHaveLength(8);
+});
+
 it('JSON takes long headers, and a value as large as --max-request-bytes allows', async () => {
   member = await ServerProcess.start(['--max-request-bytes=5000000']);
   const value = Buffer.alloc(4_900_000).toString('base64');
