@@ -45,9 +45,12 @@ export class Site {
       symlinkSync(join(this.checkout, name), join(this.home, name));
     writeFileSync(join(this.home, '.gitconfig'), '[safe]\ndirectory = *\n');
     const node = this.share(dirname(dirname(process.execPath)), 'node');
+    // The image's Node.js comes without npm.
+    const npmBin = execFileSync('sh', ['-c', 'command -v npm'], { encoding: 'utf8' }).trim();
+    const npm = this.share(dirname(dirname(npmBin)), 'npm');
     this.environment = {
       HOME: this.home,
-      PATH: `/usr/local/bin:${node}/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
+      PATH: `/usr/local/bin:${node}/bin:${npm}/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
       // A busy machine takes longer to check a password than etcdctl waits by default.
       ETCDCTL_DIAL_TIMEOUT: '1m',
     };
