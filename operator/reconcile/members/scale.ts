@@ -21,6 +21,7 @@ import {
 import { preflight } from '../checks/preflight.ts';
 import { isReliable } from '../view/fitness.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
+import { ownClosure } from '../view/member-node.ts';
 import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
 import { hasOldConfig, hasOldImage } from '../view/pod-problems.ts';
@@ -141,12 +142,14 @@ function scaleIn(view: ClusterView): Step | undefined {
 
 /**
  * Unhealthy members first (an unreachable leader counts as healthy), then those that are short of
- * space, then those to be replaced, then those in the fullest zone or node. Among equals the
- * leader is last, a slow member first, and then the newest: it has the least history.
+ * space, then those to be replaced, then those in the fullest zone or node, then those on a closed
+ * node. Among equals the leader is last, a slow member first, and then the newest: it has the least
+ * history.
  */
 function compareForRemoval(view: ClusterView, a: MemberView, b: MemberView): number {
   const isWell = ({ isHealthy, isLeader }: MemberView): boolean => isHealthy || isLeader;
   const isNew = (member: MemberView): number => Number(!needsNewMember(view, member));
+  const isOpen = (member: MemberView): number => Number(ownClosure(view, member) === undefined);
   // A member that has joined in place of an old one stays, or the next would join and leave too.
   const isSurge = stayingVoters(view).length <= membersWanted(view);
   const isKept = (member: MemberView): boolean =>
@@ -156,6 +159,7 @@ function compareForRemoval(view: ClusterView, a: MemberView, b: MemberView): num
     Number(isKept(a)) - Number(isKept(b)) ||
     isNew(a) - isNew(b) ||
     compareCrowding(view, a, b) ||
+    isOpen(a) - isOpen(b) ||
     Number(a.isLeader) - Number(b.isLeader) ||
     compareFitness(b.fitness, a.fitness) ||
     createdAt(b) - createdAt(a) ||
