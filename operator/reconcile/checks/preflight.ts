@@ -93,14 +93,15 @@ function isHeldByNode(view: ClusterView, member: MemberView, intent: Intent): bo
   const closure = ownClosure(view, member);
   if (closure === undefined) return false;
   if (intent !== 'restartLast') return true;
+  const canStayDown = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;
   if (closure === 'tainted') {
-    // Unlike a cordon, a taint may be permanent, so only a certain harm holds the restart back.
+    // Unlike a cordon, a taint may be permanent, so the restart goes ahead if a successor could
+    // replace the member.
     if (hasOldQuota(view, member) || hasShortDisk(member)) return false;
     const next = buildPod(view.context, { place: member.place, role: 'none', initialCluster: {} });
-    return equalPlace(view, member, next) === 'none';
+    return !canStayDown || equalPlace(view, member, next) === 'none';
   }
   // NOSPACE lasts until no member runs with the old quota.
-  const canStayDown = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;
   return !(canStayDown && isAtQuota(view) && hasOldQuota(view, member));
 }
 

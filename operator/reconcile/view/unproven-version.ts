@@ -56,12 +56,13 @@ function isKeptOutByNode(view: ClusterView, member: MemberView, pod: Pod): boole
 }
 
 /**
- * True if the member would get no successor, and other nodes are closed too. The roll might then
+ * True if the member would get no successor, and other nodes may be closed too. The roll might then
  * restart one of the last two voters on such a node, which ends the quorum.
  */
 function wouldStrandTheRest({ spec }: ClusterView, pod: Pod): boolean {
-  const { cordoned, tainted, full } = schedulerReportOf(pod);
-  return spec.replicas < VOTERS_TO_HIDE_A_STOP && cordoned + tainted + full > 1;
+  const { cordoned, tainted, full, fitting } = schedulerReportOf(pod);
+  const areOthersOpen = fitting !== undefined && cordoned + tainted + full <= 1;
+  return spec.replicas < VOTERS_TO_HIDE_A_STOP && !areOthersOpen;
 }
 
 /** The parts of a Pod by which the scheduler filters nodes, apart from its data volume. */

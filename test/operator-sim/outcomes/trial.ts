@@ -80,6 +80,7 @@ export class Trial {
       this.#outdated.push(annotations[ANNOTATION_IMAGE]);
     }
     if (this.has('scale-out')) edit({ replicas: this.oldNodes.length + 2 });
+    if (this.has('later')) this.run(10);
     if (this.has('scale-in')) edit({ replicas: Math.max(1, this.oldNodes.length - 2) });
     if (this.has('quota')) space.fillWithKeys(etcd);
   }
