@@ -4,6 +4,7 @@ import type { ConditionReason } from '../../api/reasons.ts';
 import { type Blocker, type Check, holdsHealthyRoll } from '../view/blocker.ts';
 import { awayVoters, corruptMembers, weakVoters } from '../view/fitness.ts';
 import { nodeNameOf, ownClosure } from '../view/member-node.ts';
+import { VOTERS_TO_HIDE_A_STOP } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
 
@@ -69,8 +70,12 @@ function closedNodeText(view: ClusterView, name: string): string {
     'the blocked member',
   );
   const closure = ownClosure(view, member);
+  // With one or two voters, a drain is refused or ends the quorum.
+  const mayDrain = view.counts.voters >= VOTERS_TO_HIDE_A_STOP;
   const remedy =
-    closure === 'cordoned' ? 'uncordon or drain it' : 'drain it, remove or tolerate the taint';
+    closure === 'cordoned'
+      ? `uncordon ${mayDrain ? 'or drain ' : ''}it`
+      : `${mayDrain ? 'drain it, ' : ''}remove or tolerate the taint`;
   return `the volume of ${name} may be bound to the ${closure} node ${nodeNameOf(member)}: ${remedy}, or delete the Pod if its volume can move`;
 }
 
