@@ -4,10 +4,10 @@ import { canonicalJson } from '../../api/hash.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import { AGENT_CONTAINER, VOLUME_CONTAINER } from '../../api/names.ts';
 import { separatingKeys } from './free-place.ts';
-import { isNodeDeleted, nodeOf } from './member-node.ts';
+import { isNodeDeleted, nodeOf, ownClosure } from './member-node.ts';
 import { closureOf } from './node-filters.ts';
 import { podVersion } from './outcomes.ts';
-import { hasFullVolume, hasShortDisk } from './pod-problems.ts';
+import { hasFullVolume, hasOldPod, hasOldQuota, hasShortDisk } from './pod-problems.ts';
 import { VOTERS_TO_HIDE_A_STOP } from './quorum.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import type { ClusterView, MemberView } from './view.ts';
@@ -28,7 +28,11 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
   // A roll begins with members that are short of space. If one runs out, the version is innocent.
   const hasSteppedBack = hasShortDisk(member) && member.answer?.disk?.fitness === 'unavailable';
   if (hasSteppedBack || hasFullVolume(member)) return false;
-  if (isKeptOutByNode(view, member, pod) && !wouldStrandTheRest(view, pod)) return false;
+  if (isKeptOutByNode(view, member, pod)) {
+    if (!wouldStrandTheRest(view, pod)) return false;
+    // A successor on another node does not prove that the remaining members can restart.
+    if (view.members.some((other) => other.isPodReady && mayBeRolled(view, other))) return true;
+  }
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
     other !== member && other.isPodReady && other.pod ? podVersion(other.pod.metadata) : [],
@@ -76,4 +80,12 @@ function demandsOf({ spec }: Pod): string {
     .flatMap(({ persistentVolumeClaim, ephemeral }) => persistentVolumeClaim ?? ephemeral ?? []);
   const rules = { affinity, nodeSelector, tolerations, topologySpreadConstraints };
   return canonicalJson({ ...rules, overhead, containers, claims });
+}
+
+/** True if the member is outdated, and its node might not hold the restart back. */
+function mayBeRolled(view: ClusterView, member: MemberView): boolean {
+  if (!hasOldPod(view, member)) return false;
+  const closure = ownClosure(view, member);
+  if (closure === 'tainted') return hasOldQuota(view, member) || hasShortDisk(member);
+  return closure === undefined;
 }

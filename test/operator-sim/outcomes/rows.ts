@@ -58,7 +58,7 @@ export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
     ['local'],
     CLOSURES,
     ['all-nodes spare closed', 'all-nodes spare drained', 'all-nodes no-spare closed', 'new-pool'],
-    ['roll scale-in', 'roll scale-in unread', 'roll scale-in later'],
+    ['roll scale-in', 'roll scale-in unread', 'roll scale-in later', 'roll scale-in later unread'],
   ),
   'A roll of one member': product(VOLUMES, CLOSURES, ['one-node spare closed roll 1-member']),
   'Upgrades of all nodes': [
