@@ -4,11 +4,11 @@ import { canonicalJson } from '../../api/hash.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import { AGENT_CONTAINER, VOLUME_CONTAINER } from '../../api/names.ts';
 import { separatingKeys } from './free-place.ts';
-import { isNodeDeleted, nodeOf, ownClosure } from './member-node.ts';
+import { hasRiskyRestart, mayStrandLastVoters } from './last-voters.ts';
+import { isNodeDeleted, nodeOf } from './member-node.ts';
 import { closureOf } from './node-filters.ts';
 import { podVersion } from './outcomes.ts';
-import { hasFullVolume, hasOldPod, hasOldQuota, hasShortDisk } from './pod-problems.ts';
-import { VOTERS_TO_HIDE_A_STOP } from './quorum.ts';
+import { hasFullVolume, hasShortDisk } from './pod-problems.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
@@ -29,9 +29,9 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
   const hasSteppedBack = hasShortDisk(member) && member.answer?.disk?.fitness === 'unavailable';
   if (hasSteppedBack || hasFullVolume(member)) return false;
   if (isKeptOutByNode(view, member, pod)) {
-    if (!wouldStrandTheRest(view, pod)) return false;
+    if (!mayStrandLastVoters(view, pod)) return false;
     // A successor on another node does not prove that the remaining members can restart.
-    if (view.members.some((other) => other.isPodReady && mayBeRolled(view, other))) return true;
+    if (hasRiskyRestart(view, member, pod)) return true;
   }
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
@@ -59,16 +59,6 @@ function isKeptOutByNode(view: ClusterView, member: MemberView, pod: Pod): boole
   return !node.isReady || closureOf(node, tolerations) !== undefined;
 }
 
-/**
- * True if the member would get no successor, and other nodes may be closed too. The roll might then
- * restart one of the last two voters on such a node, which ends the quorum.
- */
-function wouldStrandTheRest({ spec }: ClusterView, pod: Pod): boolean {
-  const { cordoned, tainted, full, fitting } = schedulerReportOf(pod);
-  const areOthersOpen = fitting !== undefined && cordoned + tainted + full <= 1;
-  return spec.replicas < VOTERS_TO_HIDE_A_STOP && !areOthersOpen;
-}
-
 /** The parts of a Pod by which the scheduler filters nodes, apart from its data volume. */
 function demandsOf({ spec }: Pod): string {
   const { affinity, nodeSelector, tolerations, topologySpreadConstraints, overhead } = spec;
@@ -80,12 +70,4 @@ function demandsOf({ spec }: Pod): string {
     .flatMap(({ persistentVolumeClaim, ephemeral }) => persistentVolumeClaim ?? ephemeral ?? []);
   const rules = { affinity, nodeSelector, tolerations, topologySpreadConstraints };
   return canonicalJson({ ...rules, overhead, containers, claims });
-}
-
-/** True if the member is outdated, and its node might not hold the restart back. */
-function mayBeRolled(view: ClusterView, member: MemberView): boolean {
-  if (!hasOldPod(view, member)) return false;
-  const closure = ownClosure(view, member);
-  if (closure === 'tainted') return hasOldQuota(view, member) || hasShortDisk(member);
-  return closure === undefined;
 }

@@ -26,7 +26,7 @@ export function outcomeOf(row: string): string {
 
 function maintain(trial: Trial): string | false {
   const { world, oldNodes } = trial;
-  const [node] = oldNodes;
+  const node = oldNodes[trial.has('second-node') ? 1 : 0];
   if (trial.has('spare')) trial.addSpare(0);
   for (const each of trial.has('all-nodes') ? oldNodes : [node]) trial.close(each);
   const isBlocked = !trial.has('closed') && !trial.drain(node, 5);

@@ -60,6 +60,10 @@ export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
     ['all-nodes spare closed', 'all-nodes spare drained', 'all-nodes no-spare closed', 'new-pool'],
     ['roll scale-in', 'roll scale-in unread', 'roll scale-in later', 'roll scale-in later unread'],
   ),
+  'The same beside an unrelated taint': product(
+    ['local no-room', 'local cordon unread'],
+    ['second-node spare closed roll scale-in control-plane'],
+  ),
   'A roll of one member': product(VOLUMES, CLOSURES, ['one-node spare closed roll 1-member']),
   'Upgrades of all nodes': [
     ...product(VOLUMES, CLOSURES, UPGRADES),

@@ -45,6 +45,10 @@ export class Trial {
     if (!this.run(30, () => this.isSettled())) throw new Error('the cluster does not start');
     [this.#refusedMs, this.#downMs] = [0, 0];
     this.#firstAnnotations = this.#pods()[0].metadata.annotations;
+    if (this.has('control-plane')) {
+      world.addNode('control-plane');
+      world.tainted.add('control-plane');
+    }
     if (this.has('pod-quota')) world.policies.quotas = { all: usageOf(this.#pods()) };
     if (this.has('short')) world.short.add(this.#pods()[0].metadata.name);
     if (this.has('short-peer')) world.short.add(this.#pods().at(-1).metadata.name);
