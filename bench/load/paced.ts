@@ -17,7 +17,7 @@ export async function pace(
     phase === undefined ? nowMs : (Math.ceil(nowMs / intervalMs) + phase) * intervalMs;
   for (let number = 0; !isOver(number); number++) {
     const dueMs = firstMs + number * intervalMs;
-    while (performance.now() < dueMs) await sleep(dueMs - performance.now());
+    while (performance.now() < dueMs) await sleep(Math.max(0, dueMs - performance.now()));
     start(number, dueMs);
   }
 }
