@@ -49,6 +49,8 @@ export interface BundleSettings {
   readonly minify: boolean;
   /** Further packages to leave out of the bundle. */
   readonly external?: readonly RegExp[];
+  /** The pattern for the names of shared files. */
+  readonly chunkFileNames?: string;
 }
 
 export function bundleCommonJs(
@@ -58,6 +60,7 @@ export function bundleCommonJs(
     directory,
     minify,
     external = [],
+    chunkFileNames = '[name]-[hash].cjs',
   }: BundleSettings,
 ): Promise<RolldownOutput> {
   return build({
@@ -72,7 +75,7 @@ export function bundleCommonJs(
       format: 'cjs',
       strict: true,
       entryFileNames: '[name].cjs',
-      chunkFileNames: '[name]-[hash].cjs',
+      chunkFileNames,
       // Neither Jest nor a script from the code cache has import().
       dynamicImportInCjs: false,
       comments: false,

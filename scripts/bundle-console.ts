@@ -1,8 +1,9 @@
 // Builds the console: its script, the lazily loaded editor and the static files.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { brotliCompressSync } from 'node:zlib';
 import { build } from 'rolldown';
+import { licensesOf } from './package/licenses.ts';
 
 export async function bundleConsole(root: string): Promise<void> {
   const dir = join(root, 'dist/console');
@@ -17,16 +18,9 @@ export async function bundleConsole(root: string): Promise<void> {
   // Compressed, because every user of the client library installs them too.
   for (const file of output) {
     if (file.type !== 'chunk') continue;
-    rmSync(join(dir, file.fileName), { force: true });
-    writeFileSync(join(dir, `${file.fileName}.gz`), gzipSync(file.code));
+    rmSync(join(dir, `${file.fileName}.gz`), { force: true });
+    writeFileSync(join(dir, `${file.fileName}.br`), brotliCompressSync(file.code));
   }
-  const packages = output
-    .flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))
-    .flatMap((id) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(id)?.[1] ?? []);
-  const licenses = [...new Set(packages)]
-    .sort()
-    .map(
-      (name) => `${name}\n\n${readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8')}`,
-    );
-  writeFileSync(join(dir, 'licenses.txt'), licenses.join('\n\n'));
+  const sources = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+  writeFileSync(join(dir, 'licenses.txt'), licensesOf(sources));
 }

@@ -57,6 +57,8 @@ export async function writeCode(directory: string): Promise<readonly string[]> {
     directory,
     minify: true,
     external: [PEERS, UNBUNDLED],
+    // The files name each other over a thousand times. Stack traces still name the functions.
+    chunkFileNames: '[hash:7].cjs',
   });
   const chunks = output.filter((file) => file.type === 'chunk');
   for (const { isEntry, name, exports } of chunks) {

@@ -33,7 +33,9 @@ export async function writeTypes(directory: string): Promise<void> {
   }
 }
 
-/** tsc's indentation would be an eighth of the declarations. */
+/** tsc's indentation would be an eighth of the declarations. Editors ignore that of comments. */
 function indentWithTabs(code: string): string {
-  return code.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
+  return code
+    .replace(/^ +\*/gm, '*')
+    .replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 }

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { brotliDecompressSync } from 'node:zlib';
 import type { HttpResponse } from '../http/types.ts';
 
 const FILES = [
   ['/', 'index.html', 'text/html'],
-  ['/main.js', 'main.js.gz', 'text/javascript'],
-  ['/editor.js', 'editor.js.gz', 'text/javascript'],
+  ['/main.js', 'main.js.br', 'text/javascript'],
+  ['/editor.js', 'editor.js.br', 'text/javascript'],
   ['/style.css', 'style.css', 'text/css'],
   ['/icon.svg', 'icon.svg', 'image/svg+xml'],
 ] as const;
@@ -20,7 +20,7 @@ export function readPageFiles(): ReadonlyMap<string, HttpResponse> {
   return new Map(
     FILES.map(([path, file, type]) => {
       const stored = readFileSync(join(manifest, '../dist/console', file));
-      const body = file.endsWith('.gz') ? gunzipSync(stored) : stored;
+      const body = file.endsWith('.br') ? brotliDecompressSync(stored) : stored;
       return [path, { status: 200, headers: { 'content-type': `${type}; charset=utf-8` }, body }];
     }),
   );
