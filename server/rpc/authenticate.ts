@@ -75,9 +75,17 @@ export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
  * the login. Repeating one is harmless, so it gets the status that it retries.
  */
 function failLogin(call: UnaryCall, error: EtcdError): void {
-  if (error.status === GrpcStatus.unavailable && isClientV3(call))
+  if (error.status === GrpcStatus.unavailable && isClientV3(call) && !isUnboundedFirst(call))
     call.fail(LOGIN_ENDING.status, LOGIN_ENDING.message);
   else failCall(call, error);
+}
+
+/**
+ * True for the login of `clientv3.New` without a `DialTimeout`, which would repeat for minutes and
+ * has no watch to lose. Later logins carry the client's previous token.
+ */
+function isUnboundedFirst(call: UnaryCall): boolean {
+  return call.deadlineMs === Number.POSITIVE_INFINITY && call.metadata('token') === undefined;
 }
 
 class LoginCall {

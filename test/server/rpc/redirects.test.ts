@@ -239,7 +239,7 @@ it("lets clientv3's login wait for a member that lags, but not for a missing rea
   const { appliedIndex, appliedTerm } = world.node;
   const index = appliedIndex + 1;
   fromLeader({ type: MessageType.readIndexResp, index, entries });
-  calls.push(login(GO));
+  calls.push(login({ ...GO, token: 'previous' }));
   for (let i = 0; i < 200; i++) {
     hearLeader();
     world.time.advance(100);
@@ -271,9 +271,15 @@ it.each([
     passwords: { verify: (_client, _question, done) => done(true) },
     tokens: { newSecret: () => 'secret' },
   };
-  const call = new FakeUnary('/etcdserverpb.Auth/Authenticate', new Uint8Array(), { metadata: GO });
-  authenticate(deps, call);
-  expect(call.ended?.message).toBe(message);
+  const endOf = (metadata: Record<string, string>, deadlineMs: number) => {
+    const call = new FakeUnary('/etcdserverpb.Auth/Authenticate', new Uint8Array(), { metadata });
+    authenticate(deps, Object.assign(call, { deadlineMs }));
+    return call.ended?.message;
+  };
+  expect(endOf({ ...GO, token: 'previous' }, Infinity)).toBe(message);
+  expect(endOf(GO, 30_000)).toBe(message);
+  // clientv3.New without a DialTimeout fails as on etcd.
+  expect(endOf(GO, Infinity)).toBe(new EtcdError(code).message);
 });
 
 it.each([5000, Infinity])(
