@@ -19,6 +19,8 @@ export interface ConnectionContext {
   readonly httpBodyBytesMax: number;
   /** The memory pools for the bodies of HTTP requests. */
   readonly pools: UploadPools;
+  /** Called for an HTTP/1.1 connection that has had no request for HTTP1_IDLE_MS. */
+  readonly onIdle: (socket: Socket) => void;
 }
 
 /** The peer of one connection, as both the gRPC and the HTTP side see it. */

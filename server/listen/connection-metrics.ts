@@ -9,23 +9,37 @@ const NAME = 'etcd_server_last_connection_timestamp_seconds';
 const HELP = 'When there was a connection last, with TLS or without; now while there is one.';
 
 class Kind {
-  #open = 0;
+  /** The open connections. One that became idle maps to the bytes that it had sent by then. */
+  readonly #open: Map<Socket, number | undefined> = new Map();
   #lastMs = 0;
   readonly #clock: Clock;
 
   constructor(registry: MetricRegistry, endpoint: string, tls: boolean, clock: Clock) {
     this.#clock = clock;
     const gauge = registry.gauge(NAME, HELP, { endpoint, tls: String(tls) });
-    gauge.read = () => Math.floor((this.#open > 0 ? clock.wallMs() : this.#lastMs) / 1000);
+    gauge.read = () => Math.floor((this.#isAnyInUse() ? clock.wallMs() : this.#lastMs) / 1000);
   }
 
-  opened(): void {
-    this.#open += 1;
+  opened(socket: Socket): void {
+    this.#open.set(socket, undefined);
   }
 
-  closed(): void {
-    this.#open -= 1;
-    this.#lastMs = this.#clock.wallMs();
+  idled(socket: Socket): void {
+    if (!this.#open.has(socket)) return;
+    if (this.#open.get(socket) !== socket.bytesRead) this.#lastMs = this.#clock.wallMs();
+    this.#open.set(socket, socket.bytesRead);
+  }
+
+  closed(socket: Socket): void {
+    this.idled(socket);
+    this.#open.delete(socket);
+  }
+
+  #isAnyInUse(): boolean {
+    for (const [socket, idleAtBytes] of this.#open) {
+      if (idleAtBytes !== socket.bytesRead) return true;
+    }
+    return false;
   }
 }
 
@@ -42,7 +56,13 @@ export class ConnectionMetrics {
   /** Counts an established connection, after its handshake if it has one. */
   count(socket: Socket, isSecure: boolean): void {
     const kind = isSecure ? this.#secure : this.#plain;
-    kind.opened();
-    socket.once('close', () => kind.closed());
+    kind.opened(socket);
+    socket.once('close', () => kind.closed(socket));
+  }
+
+  /** Stops counting a connection until its next request. A pool may keep it open for ever. */
+  idled(socket: Socket): void {
+    this.#plain.idled(socket);
+    this.#secure.idled(socket);
   }
 }

@@ -16,7 +16,7 @@ import type {
 } from '../http/types.ts';
 import { type ConnectionContext, identifyPeer, type PeerIdentity } from './connection-context.ts';
 import { askHandler, buildHttpRequest, hasNoBody, isStreamBody } from './http-message.ts';
-import { HTTP1_UNREAD_TIMEOUT_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
+import { HTTP1_IDLE_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
 import { PlainRequestReader } from './plain-request.ts';
 import { responseHead } from './response-head.ts';
 import type { ServedConnection } from './types.ts';
@@ -62,7 +62,7 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
     ];
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
     socket.allowHalfOpen = true;
-    socket.setTimeout(HTTP1_UNREAD_TIMEOUT_MS);
+    socket.setTimeout(HTTP1_IDLE_MS);
   }
 
   /** The bytes the sniffer has already read. */
@@ -208,5 +208,6 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
 
   #idled(): void {
     if (this.#state === 'unread') this.#socket.destroy();
+    else if (this.#state === 'idle') this.#options.context.onIdle(this.#socket);
   }
 }

@@ -25,7 +25,7 @@ import {
   nodeHeaders,
   TOO_LARGE,
 } from './http-message.ts';
-import { HTTP1_HEADERS_TIMEOUT_MS, HTTP1_POLL_INTERVAL_MS } from './limits.ts';
+import { HTTP1_HEADERS_TIMEOUT_MS, HTTP1_IDLE_MS, HTTP1_POLL_INTERVAL_MS } from './limits.ts';
 import { printAddress } from './listen-url.ts';
 import { titleCase } from './response-head.ts';
 import { takeUpgrades } from './upgrade.ts';
@@ -45,6 +45,8 @@ export function createHttp1Server(context: ConnectionContext, handler: HttpHandl
   );
   // Leaves a half-closed connection to Http1Exchange. node:http has no option for this property.
   Object.assign(server, { httpAllowHalfOpen: true });
+  // With a listener for this event, node:http leaves the connection open.
+  server.on('timeout', context.onIdle);
   takeUpgrades(server, context, handler);
   prepareFedServer(server);
   return server;
@@ -90,6 +92,9 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   start(): void {
+    const { socket } = this.#request;
+    socket.setTimeout(0);
+    this.#response.on('finish', () => socket.setTimeout(HTTP1_IDLE_MS));
     this.#request.on('data', (chunk: Buffer) => this.#gather(chunk));
     this.#request.on('end', () => this.#askInTurn());
     // An aborted request needs no response.

@@ -12,8 +12,11 @@ export const TLS_HANDSHAKE_TIMEOUT_MS: number = 10_000;
 /** HTTP/1.1: time for the whole header of one request, against slow senders. */
 export const HTTP1_HEADERS_TIMEOUT_MS: number = 30_000;
 
-/** HTTP/1.1: how long a response is kept for a client that reads none of it. */
-export const HTTP1_UNREAD_TIMEOUT_MS: number = 180_000;
+/**
+ * HTTP/1.1: how long a response is kept for a client that reads none of it, and how long a
+ * connection without a request counts as in use.
+ */
+export const HTTP1_IDLE_MS: number = 180_000;
 
 /**
  * HTTP/1.1: a longer head is read by node:http, which knows when it is too long. Tokens and cookies

@@ -108,6 +108,7 @@ class ListenerGroup implements Listeners {
         uploads: (this.#calls?.memory ?? this.#memory).uploads,
       },
       httpBodyBytesMax,
+      onIdle: (socket) => this.#metrics?.idled(socket),
     };
     this.#http1 = handlers.nodeHttp ?? this.#createHttp1();
     if (this.#http1 !== undefined) prepareFedServer(this.#http1);

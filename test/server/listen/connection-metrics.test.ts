@@ -47,3 +47,34 @@ test('connections with TLS and without are told apart, while they stand and afte
     await listeners.close(0);
   }
 });
+
+test.each([
+  ['our own parser', 'GET /health HTTP/1.1\r\nHost: x\r\n\r\n'],
+  ['node:http', 'POST /health HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n'],
+])('an idle connection of %s stays open, but counts only when used again', async (_, request) => {
+  let nowMs = 1_000_000;
+  const clock = { wallMs: () => nowMs, monotonicMs: () => nowMs };
+  const registry = new MetricRegistry();
+  const accepted = [];
+  const onAccepted = (socket) => accepted.push(socket);
+  const options = { ...memoryLogger(), clock, registry, onAccepted };
+  const listeners = await listen(['http://127.0.0.1:0'], { http: TELLING_HANDLER }, options);
+  const last = (): number => Number(/tls="false"} (\d+)/.exec(registry.print())[1]);
+  const client = connect(Number(new URL(listeners.urls[0]).port), '127.0.0.1');
+  try {
+    for (const seconds of [1_000, 1_060]) {
+      client.write(request);
+      await once(client, 'data');
+      expect(last()).toBe(seconds);
+      await expect.poll(() => accepted[0].timeout).toBe(180_000);
+      accepted[0].emit('timeout');
+      nowMs += 60_000;
+      expect(last()).toBe(seconds);
+    }
+    client.destroy();
+    await expect.poll(() => listeners.connectionCount).toBe(0);
+    expect(last()).toBe(1_060);
+  } finally {
+    await listeners.close(0);
+  }
+});

@@ -15,7 +15,7 @@ vi.mock('../../../server/listen/limits.ts', async (original) => ({
   ...(await original<object>()),
   TLS_HANDSHAKE_TIMEOUT_MS: 200,
   HTTP1_HEADERS_TIMEOUT_MS: 200,
-  HTTP1_UNREAD_TIMEOUT_MS: 50,
+  HTTP1_IDLE_MS: 50,
   HTTP1_POLL_INTERVAL_MS: 20,
 }));
 
