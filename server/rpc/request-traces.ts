@@ -41,7 +41,7 @@ export class RequestTraces {
     }
     this.#logged.set(longest, { atMs: endMs, tookMs, skipped: 0 });
     const { operation, detail } = content.subject();
-    const fields = Object.entries(detail).map(([name, value]) => `${name}:${value}; `);
+    const fields = Object.entries(detail);
     const steps = PHASES.filter((phase) => phases[phase] >= 1).map(
       (phase) => `'${phase}'  (duration: ${durationText(phases[phase])})`,
     );
@@ -49,7 +49,9 @@ export class RequestTraces {
     this.#logger.info('trace', {
       trace_id: Math.floor(Math.random() * 2 ** 31),
       operation,
-      detail: `{${fields.join('')}}`,
+      // etcd has the keys in `detail`, which reports of the kubectl plugin up to 0.5.0 would show.
+      request: fieldsText(fields.filter(([, value]) => typeof value === 'string')),
+      detail: fieldsText(fields.filter(([, value]) => typeof value !== 'string')),
       duration: durationText(tookMs),
       start: new Date(wallMs - tookMs).toISOString(),
       end: new Date(wallMs).toISOString(),
@@ -78,6 +80,10 @@ export class RequestTraces {
       response: endMs - appliedMs,
     };
   }
+}
+
+function fieldsText(fields: readonly (readonly [name: string, value: unknown])[]): string {
+  return `{${fields.map(([name, value]) => `${name}:${value}; `).join('')}}`;
 }
 
 function durationText(ms: number): string {

@@ -26,7 +26,9 @@ it('counts the waits for the event loop and for earlier entries as queue', () =>
   trace({ askedMs: 10, applyMs: 305, appliedMs: 345, entryIndex: 7 }, 350);
   const phases = { queue: 35, agreement: 70, disk: 200, apply: 40, response: 5 };
   const steps = Object.entries(phases).map(([name, ms]) => `'${name}'  (duration: ${ms}ms)`);
-  expect(lines).toMatchObject([{ detail: '{key:k; }', duration: '350ms', steps, longest: 'disk' }]);
+  expect(lines).toMatchObject([
+    { request: '{key:k; }', duration: '350ms', steps, longest: 'disk' },
+  ]);
 });
 
 it('logs one trace a second for each longest phase', () => {
