@@ -73,6 +73,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     needs: 'image',
     steps: [{ parts: 'always', minutes: 8 }],
   },
+  addon: {
+    about: "the store's tests on an addon that is compiled with our patches",
+    run: 'addon.ts',
+    needs: 'nothing',
+    steps: [{ ...ALWAYS, minutes: 25, args: '--if-changed' }],
+  },
   smoke: {
     about: 'the server on another Node.js, given as a path or a version',
     run: 'robustness/smoke.ts',
