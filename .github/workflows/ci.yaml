@@ -36,10 +36,10 @@ jobs:
           CI_SKIP: shipped nodes procedures kind
           CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
 
-  # The examples and combinations of features, on real kubelets.
+  # The examples, combinations of features, takeovers and rollbacks, on real kubelets.
   shipped:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 180 || 45 }}
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 240 || 45 }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -62,6 +62,11 @@ jobs:
           sudo --preserve-env env "PATH=$PATH" "KUBECONFIG=$HOME/.kube/config" npm run test:slow -- kubernetes shipped
         env:
           CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
+      - name: Run the takeovers and rollbacks
+        if: ${{ !cancelled() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
+        run: |
+          sudo apt-get update && sudo apt-get install -y debian-archive-keyring
+          sudo --preserve-env env "PATH=$PATH" "KUBECONFIG=$HOME/.kube/config" npm run test:slow -- kubernetes takeovers rollbacks
 
   # Arm and processors without AVX2 use an addon that we compile. The other jobs use the prebuilt one.
   compiled-addon:

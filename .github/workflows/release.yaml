@@ -11,7 +11,7 @@ permissions:
 concurrency: release
 
 jobs:
-  # Only scheduled and manual runs of ci.yaml include all parts. They skip `nodes` and `procedures`: see docs/releasing.md.
+  # Only scheduled and manual runs of ci.yaml include all parts. docs/releasing.md names those that only run locally.
   tested:
     runs-on: ubuntu-24.04
     timeout-minutes: 5

@@ -9,6 +9,7 @@ import { Rest } from '../../../operator/kube/rest.ts';
 import type { Tally } from '../../support/tally.ts';
 import { kubernetesAssets } from '../assets.ts';
 import { Kube } from '../kube.ts';
+import { loadIntoKind } from '../nodes/images.ts';
 import { Kubectl } from '../nodes/kubectl.ts';
 import { SHIPPED_LABELS } from '../shipped/object-store.ts';
 import { runShipped } from '../shipped/run-shipped.ts';
@@ -19,15 +20,18 @@ export async function runShippedThere(tally: Tally, folder: string, words: reado
   const assets = await kubernetesAssets();
   const kubectl = new Kubectl(assets, kubeconfig);
   await kubectl.run('get', 'crd', 'etcdclusters.etcd-ts.io');
-  const hostAddress = await addressForPods(await kube.list('/api/v1/nodes'));
+  const nodes = await kube.list('/api/v1/nodes');
+  const addresses = { hostAddress: await addressForPods(nodes), nodeAddress: addressOf(nodes[0]) };
+  const kind = /^kind-(\S+)/.exec(await kubectl.run('config', 'current-context'))?.[1];
+  const images = kind && { loadImage: (archive: string) => loadIntoKind(kind, archive) };
   const selector = `--selector=${Object.keys(SHIPPED_LABELS)}`;
   const cleanUp = () =>
     kubectl.run('delete', 'namespaces,storageclasses', selector, '--timeout=10m');
   // An interrupted run leaves its namespaces.
   await cleanUp();
   try {
-    const place = { kube, kubectl, kubeconfig, assets, folder, hostAddress, isOurs: false };
-    await runShipped(tally, place, words);
+    const place = { kube, kubectl, kubeconfig, assets, folder, isOurs: false };
+    await runShipped(tally, { ...place, ...addresses, ...images }, words);
   } finally {
     await cleanUp();
   }
@@ -37,8 +41,7 @@ export async function runShippedThere(tally: Tally, folder: string, words: reado
 async function addressForPods(nodes: readonly Json[]): Promise<string> {
   let own = '';
   for (const node of nodes) {
-    const addresses = listAt(recordAt(node, 'status'), 'addresses');
-    const address = String(addresses.find(({ type }) => type === 'InternalIP')?.['address']);
+    const address = addressOf(node);
     const range = textAt(recordAt(node, 'spec'), 'podCIDR');
     own = await sourceAddress(address);
     if (range === undefined) continue;
@@ -47,6 +50,11 @@ async function addressForPods(nodes: readonly Json[]): Promise<string> {
       throw new Error(`no route to the Pods: ip route add ${range} via ${address}`);
   }
   return own;
+}
+
+function addressOf(node: Json): string {
+  const addresses = listAt(recordAt(node, 'status'), 'addresses');
+  return String(addresses.find(({ type }) => type === 'InternalIP')?.['address']);
 }
 
 /** Connecting a UDP socket looks up the route, and sends nothing. */

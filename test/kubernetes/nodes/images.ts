@@ -37,30 +37,44 @@ export async function prepareImages(): Promise<void> {
   mkdirSync(folder, { recursive: true });
   const output = join(folder, 'etcd-ts.tar');
   await runToEnd(process.execPath, ['dist/scripts/build-image.js', `--output=${output}`]);
-  for (const [name, make] of [
-    ['pause-and-sidecar', makePause],
-    ['debian-etcd', makeDebianEtcd],
-  ] as const) {
-    const cached = join(CACHE, `${name}-${ARCHITECTURE}.tar`);
-    if (!existsSync(cached)) await make(cached);
-    copyFileSync(cached, join(folder, `${name}.tar`));
-  }
+  const pause = await cachedImage('pause-and-sidecar', makePause);
+  copyFileSync(pause, join(folder, 'pause-and-sidecar.tar'));
+  copyFileSync(await debianEtcdImage(), join(folder, 'debian-etcd.tar'));
 }
 
-/** Gives the running nodes an earlier release's image, built by that release, under its own tag. */
-export async function loadRelease(release: Release): Promise<void> {
-  const cached = join(CACHE, `release-${release}-${ARCHITECTURE}.tar`);
-  if (!existsSync(cached)) {
-    const flags = [`--output=${cached}.new`, `--tag=${IMAGE_REPOSITORY}:v${release}`];
+export function debianEtcdImage(): Promise<string> {
+  return cachedImage('debian-etcd', makeDebianEtcd);
+}
+
+/** The archive of an earlier release's image, built by that release, under its own tag. */
+export function releaseImage(release: Release): Promise<string> {
+  return cachedImage(`release-${release}`, async (output) => {
+    const flags = [`--output=${output}`, `--tag=${IMAGE_REPOSITORY}:v${release}`];
     const options = { cwd: await builtRelease(release), timeoutMs: IMAGE_MS };
     await mustRun(process.execPath, ['dist/scripts/build-image.js', ...flags], options);
-    renameSync(`${cached}.new`, cached);
-  }
+  });
+}
+
+async function cachedImage(name: string, make: (output: string) => Promise<void>): Promise<string> {
+  const cached = join(CACHE, `${name}-${ARCHITECTURE}.tar`);
+  if (existsSync(cached)) return cached;
+  mkdirSync(CACHE, { recursive: true });
+  await make(`${cached}.new`);
+  renameSync(`${cached}.new`, cached);
+  return cached;
+}
+
+export async function loadIntoKind(cluster: string, archive: string): Promise<void> {
+  const args = ['load', 'image-archive', '--name', cluster, archive];
+  await mustRun('kind', args, { timeoutMs: IMAGE_MS });
+}
+
+export async function loadIntoNodes(archive: string): Promise<void> {
   const sockets = readdirSync(NODES_FOLDER).map((node) =>
     join(NODES_FOLDER, node, 'containerd.sock'),
   );
   for (const socket of sockets.filter((path) => existsSync(path))) {
-    const args = ['--address', socket, '--namespace', 'k8s.io', 'images', 'import', cached];
+    const args = ['--address', socket, '--namespace', 'k8s.io', 'images', 'import', archive];
     await mustRun('ctr', args, { timeoutMs: IMAGE_MS });
   }
 }

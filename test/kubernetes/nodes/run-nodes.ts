@@ -7,11 +7,12 @@ import { kubernetesAssets } from '../assets.ts';
 import { stopRunning } from '../processes.ts';
 import { namesShipped, runShipped } from '../shipped/run-shipped.ts';
 import { chooseScenarios, runScenarios, scenariosOfToday } from '../suite.ts';
+import { loadIntoNodes } from './images.ts';
 import { Kubectl } from './kubectl.ts';
 import { NodesCluster } from './nodes-cluster.ts';
 import { runStory } from './nodes-story.ts';
 import { NodesWorld } from './nodes-world.ts';
-import { HOST_ADDRESS } from './plan.ts';
+import { HOST_ADDRESS, planNode } from './plan.ts';
 
 /** Clusters side by side on the nodes, which have more to do than processes on loopback. */
 const WIDTH = 3;
@@ -54,7 +55,9 @@ export async function runNodes(tally: Tally, options: NodesOptions): Promise<voi
     if (!isNamed || shipped.length > 0) {
       const { kube, plane } = cluster;
       const place = { kube, kubectl, kubeconfig: plane.kubeconfig, assets, folder, nodes: cluster };
-      await runShipped(tally, { ...place, hostAddress: HOST_ADDRESS, isOurs: true }, shipped);
+      const addresses = { hostAddress: HOST_ADDRESS, nodeAddress: planNode(1).address };
+      const rig = { ...place, ...addresses, loadImage: loadIntoNodes, isOurs: true };
+      await runShipped(tally, rig, shipped);
     }
     if (isNamed && ids.length === 0) return;
     await kubectl.stopOperator();

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { listAt } from '../../../operator/kube/decode.ts';
 import { builtRelease, type Release } from '../../support/releases.ts';
 import { until } from '../../support/until.ts';
-import { loadRelease } from '../nodes/images.ts';
+import { releaseImage } from '../nodes/images.ts';
 import type { Combination } from './combinations.ts';
 import { shellBlocks } from './examples.ts';
 import { Features } from './features.ts';
@@ -77,7 +77,7 @@ async function checkRefusals(space: Workspace, release: Release): Promise<void> 
     match(stderr, reason);
     strictEqual(code, 1);
   };
-  await loadRelease(release);
+  await space.rig.loadImage(await releaseImage(release));
   await refuses(/ErrImageNeverPull/, `--digest=sha256:${'0'.repeat(64)}`);
   if (release === '0.1.0') {
     await space.etcdctl('one', 'quota', 'set', 'team/', '--max-keys=10');

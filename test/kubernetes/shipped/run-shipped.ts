@@ -5,6 +5,7 @@ import { printLine } from '../../../lib/process/output.ts';
 import { chooseToday } from '../../support/rotation.ts';
 import { inLanes } from '../../support/suite.ts';
 import type { Tally } from '../../support/tally.ts';
+import { debianEtcdImage } from '../nodes/images.ts';
 import { applyExample } from './apply-example.ts';
 import { COMBINATIONS, titleOf } from './combinations.ts';
 import { type Example, findExamples } from './examples.ts';
@@ -18,13 +19,19 @@ const WIDTH = 4;
 const EXAMPLE_PARTS = 6;
 /** A share then has at most one of the procedures that run alone at the end of the list. */
 const PROCEDURE_PARTS = 8;
+/** These procedures need only their images on the nodes, so they also run on kind. */
+const ON_KIND = {
+  takeovers: PROCEDURES.filter(({ name }) => name.startsWith('takeover-')),
+  rollbacks: PROCEDURES.filter(({ name }) => name.startsWith('back-to-')),
+};
 
 /**
- * "shipped" or "some-procedures" for the commit's share, all "examples", "combinations" or
- * "procedures", or single ones: "users.yaml", "backup.md:2", "c4", "used-volumes".
+ * "shipped" or "some-procedures" for the commit's share, all "examples", "combinations",
+ * "procedures", "takeovers" or "rollbacks", or single ones: "users.yaml", "backup.md:2", "c4",
+ * "used-volumes".
  */
 export function namesShipped(word: string): boolean {
-  if (PROCEDURES.some(({ name }) => name === word)) return true;
+  if (Object.hasOwn(ON_KIND, word) || PROCEDURES.some(({ name }) => name === word)) return true;
   return /^(?:shipped|(?:some-)?procedures|examples|combinations|c\d+|.+\.yaml|.+\.md:\d+)$/.test(
     word,
   );
@@ -38,9 +45,7 @@ export async function runShipped(
   const chosen = await chooseJobs(await servable(place, findExamples()), words);
   const jobs = chosen.filter(({ isAlone }) => !isAlone);
   if (place.isOurs) await labelZones(place);
-  else if (chosen.some((job) => PROCEDURES.includes(job))) {
-    throw new Error('procedures change the nodes and the operator: run them with "nodes"');
-  }
+  else await prepareOtherCluster(place, chosen);
   const store = await ObjectStore.start(place.kube, place.hostAddress);
   try {
     const rig = { ...place, store };
@@ -59,6 +64,22 @@ export async function runShipped(
   }
 }
 
+/** Procedures delete every EtcdCluster and replace the operator, so they need an unused cluster. */
+async function prepareOtherCluster(
+  { kubectl, loadImage }: Omit<Rig, 'store'>,
+  jobs: readonly Job[],
+): Promise<void> {
+  const procedures = jobs.filter((job) => PROCEDURES.includes(job));
+  if (procedures.length === 0) return;
+  const possible = Object.values(ON_KIND).flat();
+  if (loadImage === undefined || procedures.some((job) => !possible.includes(job))) {
+    throw new Error('run procedures with "nodes"; takeovers and rollbacks also run on kind');
+  }
+  const clusters = await kubectl.run('get', 'etcdclusters', '--all-namespaces', '--output=name');
+  if (clusters !== '') throw new Error(`procedures would delete these clusters:\n${clusters}`);
+  await loadImage(await debianEtcdImage());
+}
+
 async function chooseJobs(examples: readonly Example[], words: readonly string[]): Promise<Job[]> {
   const lives = COMBINATIONS.map((combination, index) => ({
     name: `c${index + 1}`,
@@ -71,13 +92,13 @@ async function chooseJobs(examples: readonly Example[], words: readonly string[]
     run: (space: Workspace) => applyExample(space, example),
   }));
   const all: readonly Job[] = [...lives, ...PROCEDURES, ...applied];
+  const groups = { combinations: lives, examples: applied, procedures: PROCEDURES, ...ON_KIND };
   const some = words.includes('some-procedures') ? await proceduresOfToday(PROCEDURE_PARTS) : [];
   const names =
     words.length > 0 && !words.includes('shipped')
       ? words.flatMap((word) => {
           if (word === 'some-procedures') return [...some];
-          const group = { combinations: lives, examples: applied, procedures: PROCEDURES }[word];
-          return group?.map(({ name }) => name) ?? word;
+          return groups[word]?.map(({ name }) => name) ?? word;
         })
       : [
           ...(await chooseToday({

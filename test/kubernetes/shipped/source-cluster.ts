@@ -9,12 +9,10 @@ import type { Json } from '../../../operator/kube/decode.ts';
 import { recordAt } from '../../../operator/kube/decode.ts';
 import { until } from '../../support/until.ts';
 import { DEBIAN_ETCD } from '../nodes/images.ts';
-import { planNode } from '../nodes/plan.ts';
 import type { Authority } from './authority.ts';
 import { API_VERSION, STEP_MS, type Workspace } from './workspace.ts';
 
 export const ROOT_LOGIN = { user: 'root', password: 'root-secret' };
-export const SERVICE_HOST = planNode(1).address;
 const APP_LOGIN = { user: 'app', password: 'app-secret' };
 const RESTRICTIONS = [
   '--client-cert-auth=false',
@@ -77,7 +75,7 @@ export class SourceCluster {
   }
 
   get url(): string {
-    return `${this.#scheme}://${SERVICE_HOST}:${this.#nodePort}`;
+    return `${this.#scheme}://${this.space.rig.nodeAddress}:${this.#nodePort}`;
   }
 
   get #scheme(): string {
@@ -158,7 +156,7 @@ export class SourceCluster {
     const { space } = this;
     const { size, authority } = this.#options;
     const pods = `*.etcd-headless.${space.namespace}.svc.cluster.local`;
-    const files = await authority?.issue('etcd', [pods, '127.0.0.1', SERVICE_HOST]);
+    const files = await authority?.issue('etcd', [pods, '127.0.0.1', space.rig.nodeAddress]);
     this.#tls = files && { ca: files['ca.crt'], cert: files['tls.crt'], key: files['tls.key'] };
     await space.secret('etcd', {
       ...files,

@@ -16,7 +16,7 @@ import { Inconclusive } from '../../support/failure.ts';
 import { until } from '../../support/until.ts';
 import { Authority } from './authority.ts';
 import { shellBlocks } from './examples.ts';
-import { newJwtKey, ROOT_LOGIN, SERVICE_HOST, SourceCluster } from './source-cluster.ts';
+import { newJwtKey, ROOT_LOGIN, SourceCluster } from './source-cluster.ts';
 import { underApiServer, underProgram, type Writes } from './takeover-clients.ts';
 import { ours, STEP_MS, type Workspace } from './workspace.ts';
 
@@ -33,7 +33,7 @@ export async function runUnderApiServer(space: Workspace): Promise<string> {
   return await SourceCluster.with(space, { size: 3, authority }, async (source) => {
     const filledIn = certificates
       .replace('ns=default', `ns=${space.namespace}`)
-      .replace('names=', `names=IP:${SERVICE_HOST},`);
+      .replace('names=', `names=IP:${space.rig.nodeAddress},`);
     await space.shell(filledIn, folder);
     const direct: Writes[] = [];
     const follow = async (): Promise<void> => {
@@ -211,7 +211,7 @@ export async function runAborts(space: Workspace): Promise<string> {
 export async function runWrongSecrets(space: Workspace): Promise<string> {
   const [authority, other] = [await Authority.create('company'), await Authority.create('other')];
   const members = `*.main-peers.${space.namespace}.svc`;
-  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1', SERVICE_HOST];
+  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1', space.rig.nodeAddress];
   const correct = (name: string, stringData: Json) =>
     space.rig.kube.patch(`${space.core}/secrets/${name}`, { stringData });
   return await SourceCluster.with(space, { size: 1, authority }, async () => {
@@ -306,7 +306,7 @@ async function checkDone(source: SourceCluster, replicas: number, version: strin
 export async function runRestricted(space: Workspace): Promise<string> {
   const authority = await Authority.create('company');
   const members = `*.main-peers.${space.namespace}.svc`;
-  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1', SERVICE_HOST];
+  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1', space.rig.nodeAddress];
   const options = { size: 1, authority, isBitnami: true, isRestricted: true };
   return await SourceCluster.with(space, options, async (source) => {
     for (const port of ['client', 'peer'])

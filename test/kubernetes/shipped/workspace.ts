@@ -34,6 +34,10 @@ export interface Rig {
   readonly folder: string;
   /** Where Pods reach this machine. */
   readonly hostAddress: string;
+  /** Where this machine reaches a NodePort. */
+  readonly nodeAddress: string;
+  /** Gives the nodes an image archive. Only our own nodes and those of kind can take one. */
+  readonly loadImage?: (archive: string) => Promise<void>;
   /** The nodes are those of ../nodes: we control their disks, and they have no registry. */
   readonly isOurs: boolean;
   /** The machines, if they are ours. */
