@@ -35,6 +35,15 @@ export class NodeWorld extends World {
     if (zone !== undefined) this.zones.set(name, zone);
   }
 
+  /** As a cluster autoscaler does, adds a node only if a Pending Pod could run on it. */
+  addNodeOnDemand(): void {
+    const needsNode = (pod: Pod): boolean =>
+      pod.status?.unschedulable === true &&
+      !this.volumeNodes.has(this.volumeOf(pod)) &&
+      this.chooseNode(pod) === undefined;
+    if ([...this.api.pods.values()].some(needsNode)) this.addNode(`new${this.nowMs}`, undefined);
+  }
+
   setPower(name: string, isAlive: boolean): void {
     this.nodes.set(name, { isAlive, lostAtMs: this.nowMs });
   }

@@ -3,6 +3,7 @@ import { MINUTE_MS } from '../platform.ts';
 import { Trial } from './trial.ts';
 
 const MAINTENANCE_MINUTES = 50;
+const BRIEF_MINUTES = 20;
 const AFTERWARDS_MINUTES = 20;
 /** Covers the hour of replacement.maxPerHour. */
 const UPGRADE_DRAIN_MINUTES = 75;
@@ -33,7 +34,7 @@ function maintain(trial: Trial): string | false {
   if (!isBlocked && trial.has('down')) world.setPower(node, false);
   if (!isBlocked && trial.has('deleted')) world.nodes.delete(node);
   trial.beginChanges();
-  trial.run(MAINTENANCE_MINUTES);
+  trial.run(trial.has('brief') ? BRIEF_MINUTES : MAINTENANCE_MINUTES);
   return isBlocked && 'drain blocked';
 }
 

@@ -65,6 +65,14 @@ export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
     ['second-node spare closed roll scale-in control-plane'],
   ),
   'A roll of one member': product(VOLUMES, CLOSURES, ['one-node spare closed roll 1-member']),
+  'Nodes that come on demand': product(VOLUMES, CLOSURES, [
+    'all-nodes no-spare deleted quiet autoscaler',
+    'all-nodes no-spare deleted roll autoscaler',
+  ]),
+  'A brief maintenance': product(
+    ['local taint one-node', 'local taint all-nodes'],
+    ['spare drained quiet other-zone brief'],
+  ),
   'Upgrades of all nodes': [
     ...product(VOLUMES, CLOSURES, UPGRADES),
     ...product(

@@ -101,8 +101,11 @@ export class Trial {
       const stepMs = Math.min(idleRounds < 2 ? ROUND_MS : idleMs, endMs - world.nowMs);
       world.pass(stepMs);
       this.#measure(stepMs);
+      if (this.has('autoscaler')) world.addNodeOnDemand();
       const { actions } = reconcile(world, this.trace, CALM);
-      idleRounds = actions.some(({ kind }) => kind !== 'recordEvent') ? 0 : idleRounds + 1;
+      if (actions.some(({ kind }) => kind !== 'recordEvent')) idleRounds = 0;
+      // An Event can announce a step that the following rounds take.
+      else if (actions.length === 0 || idleRounds >= 2) idleRounds += 1;
       if (isDone()) return true;
     }
     return false;
