@@ -6,7 +6,7 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { MetricRegistry } from '../../lib/base/metrics.ts';
 
 const NAME = 'etcd_server_last_connection_timestamp_seconds';
-const HELP = 'When there was a connection last, with TLS or without; now while there is one.';
+const HELP = 'When a connection was last in use, with TLS or without; now while one is in use.';
 
 class Kind {
   /** The open connections. One that became idle maps to the bytes that it had sent by then. */

@@ -94,7 +94,8 @@ class Http1Exchange implements HttpSink, HttpExchange {
   start(): void {
     const { socket } = this.#request;
     socket.setTimeout(0);
-    this.#response.on('finish', () => socket.setTimeout(HTTP1_IDLE_MS));
+    // Ahead of node:http's listener, which starts the next pipelined request.
+    this.#response.prependListener('finish', () => socket.setTimeout(HTTP1_IDLE_MS));
     this.#request.on('data', (chunk: Buffer) => this.#gather(chunk));
     this.#request.on('end', () => this.#askInTurn());
     // An aborted request needs no response.
@@ -158,6 +159,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   #ask(): void {
+    this.#request.socket.setTimeout(0);
     if (this.#answered) return;
     const parts = {
       method: this.#request.method ?? 'GET',

@@ -78,3 +78,24 @@ test.each([
     await listeners.close(0);
   }
 });
+
+test('a pipelined request that is still open keeps its connection from becoming idle', async () => {
+  const [accepted, responders] = [[], []];
+  const clock = { wallMs: () => 0, monotonicMs: () => 0 };
+  const options = { ...memoryLogger(), clock, onAccepted: (socket) => accepted.push(socket) };
+  const http = (_, respond) => responders.push(respond);
+  const listeners = await listen(['http://127.0.0.1:0'], { http }, options);
+  const client = connect(Number(new URL(listeners.urls[0]).port), '127.0.0.1');
+  try {
+    client.write(
+      'POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n'.repeat(2),
+    );
+    await expect.poll(() => responders.length).toBe(1);
+    responders[0]({ status: 204, headers: {}, body: '' });
+    await expect.poll(() => responders.length).toBe(2);
+    expect(accepted[0].timeout).toBe(0);
+  } finally {
+    client.destroy();
+    await listeners.close(0);
+  }
+});
