@@ -64,6 +64,9 @@ export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
     ['local no-room', 'local cordon unread'],
     ['second-node spare closed roll scale-in control-plane'],
   ),
+  'The same beside a tainted voter': [
+    'local cordon unread second-node spare closed roll scale-in first-tainted',
+  ],
   'A roll of one member': product(VOLUMES, CLOSURES, ['one-node spare closed roll 1-member']),
   'Nodes that come on demand': product(VOLUMES, CLOSURES, [
     'all-nodes no-spare deleted quiet autoscaler',

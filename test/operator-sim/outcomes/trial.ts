@@ -49,6 +49,7 @@ export class Trial {
       world.addNode('control-plane');
       world.tainted.add('control-plane');
     }
+    if (this.has('first-tainted')) world.tainted.add(this.oldNodes[0]);
     if (this.has('pod-quota')) world.policies.quotas = { all: usageOf(this.#pods()) };
     if (this.has('short')) world.short.add(this.#pods()[0].metadata.name);
     if (this.has('short-peer')) world.short.add(this.#pods().at(-1).metadata.name);
