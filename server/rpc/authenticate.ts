@@ -82,7 +82,7 @@ function failLogin(call: UnaryCall, error: EtcdError): void {
 
 /**
  * True for the login of `clientv3.New` without a `DialTimeout`, which would repeat for minutes and
- * has no watch to lose. Later logins carry the client's previous token.
+ * has no watch to lose. Later logins carry the client's previous token, if it has one.
  */
 function isUnboundedFirst(call: UnaryCall): boolean {
   return call.deadlineMs === Number.POSITIVE_INFINITY && call.metadata('token') === undefined;
