@@ -14,7 +14,7 @@ import {
 import { equalPlace } from '../view/free-place.ts';
 import { ownClosure } from '../view/member-node.ts';
 import { nodeWaitOf } from '../view/node-wait.ts';
-import { hasOldQuota, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
+import { hasOldQuota, isVolumeGoing, restartsDespiteTaint } from '../view/pod-problems.ts';
 import { canRemoveVoter, quorumOf, VOTERS_TO_HIDE_A_STOP } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -97,7 +97,7 @@ function isHeldByNode(view: ClusterView, member: MemberView, intent: Intent): bo
   if (closure === 'tainted') {
     // Unlike a cordon, a taint may be permanent, so the restart goes ahead if a successor could
     // replace the member.
-    if (hasOldQuota(view, member) || hasShortDisk(member)) return false;
+    if (restartsDespiteTaint(view, member)) return false;
     const next = buildPod(view.context, { place: member.place, role: 'none', initialCluster: {} });
     return !canStayDown || equalPlace(view, member, next) === 'none';
   }

@@ -4,7 +4,7 @@
 
 import type { Pod } from '../../api/kube-objects.ts';
 import { nodeOf, ownClosure } from './member-node.ts';
-import { hasOldPod, hasOldQuota, hasShortDisk } from './pod-problems.ts';
+import { hasOldPod, restartsDespiteTaint } from './pod-problems.ts';
 import { VOTERS_TO_HIDE_A_STOP } from './quorum.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import type { ClusterView, MemberView } from './view.ts';
@@ -30,7 +30,7 @@ export function hasRiskyRestart(view: ClusterView, stranded: MemberView, pod: Po
 function mayBeRolled(view: ClusterView, member: MemberView): boolean {
   if (!hasOldPod(view, member)) return false;
   const closure = ownClosure(view, member);
-  if (closure === 'tainted') return hasOldQuota(view, member) || hasShortDisk(member);
+  if (closure === 'tainted') return restartsDespiteTaint(view, member);
   return closure === undefined;
 }
 

@@ -214,3 +214,8 @@ export function hasOldImage({ wantedImage }: ClusterView, { pod }: MemberView): 
   if (pod === undefined) return false;
   return pod.metadata.annotations?.[ANNOTATION_IMAGE] !== wantedImage;
 }
+
+/** True if writes may come to depend on the member's restart, so that no taint holds it back. */
+export function restartsDespiteTaint(view: ClusterView, member: MemberView): boolean {
+  return hasOldQuota(view, member) || hasShortDisk(member);
+}
