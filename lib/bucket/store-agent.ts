@@ -26,7 +26,9 @@ export function openAgent(protocol: string, caFile?: string): Agent {
     const socket = await reach(target, isSecure);
     if (!isSecure) return socket;
     const { host, servername } = target;
-    return connectTls({ socket, host, servername, secureContext: systemContext({ ca }) });
+    const secure = connectTls({ socket, host, servername, secureContext: systemContext({ ca }) });
+    expectHandshakeBytes(secure);
+    return secure;
   };
   return Object.assign(agent, {
     createConnection: (target: Target, done: (error: unknown, socket?: Socket) => void): void => {
@@ -44,6 +46,16 @@ export function openAgent(protocol: string, caFile?: string): Agent {
       addRequest(sent, target);
     },
   });
+}
+
+/**
+ * Node.js 24 fails a request whose connected socket has unread bytes, which it takes for a stale
+ * response. Before the end of the handshake they are only a quick server's part of it.
+ */
+function expectHandshakeBytes(socket: Socket): void {
+  const handle = Object(Reflect.get(socket, '_handle'));
+  handle.hasPendingRead = (): boolean => false;
+  socket.once('secureConnect', () => Reflect.deleteProperty(handle, 'hasPendingRead'));
 }
 
 function proxyOf({ host, port }: Target, isSecure: boolean): HttpProxy | undefined {
