@@ -6,6 +6,7 @@ import { connect, isIPv6, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { messageOf } from '../base/message-of.ts';
 import { chooseProxy, type HttpProxy, proxyHeaders } from '../process/proxy-rules.ts';
+import { allowQuickHandshakes } from '../process/quick-handshake.ts';
 import { systemContext } from '../process/system-cas.ts';
 import { readPemFile } from '../process/text-file.ts';
 import { CONNECT_TIMEOUT_MS, SILENCE_TIMEOUT_MS } from './limits.ts';
@@ -20,15 +21,13 @@ interface Target {
 export function openAgent(protocol: string, caFile?: string): Agent {
   const isSecure = protocol === 'https:';
   const ca = caFile === undefined ? undefined : readPemFile(caFile);
-  const agent = new (isSecure ? HttpsAgent : Agent)({ keepAlive: true });
+  const agent = allowQuickHandshakes(new (isSecure ? HttpsAgent : Agent)({ keepAlive: true }));
   const addRequest = Reflect.get(agent, 'addRequest').bind(agent);
   const open = async (target: Target): Promise<Socket> => {
     const socket = await reach(target, isSecure);
     if (!isSecure) return socket;
     const { host, servername } = target;
-    const secure = connectTls({ socket, host, servername, secureContext: systemContext({ ca }) });
-    expectHandshakeBytes(secure);
-    return secure;
+    return connectTls({ socket, host, servername, secureContext: systemContext({ ca }) });
   };
   return Object.assign(agent, {
     createConnection: (target: Target, done: (error: unknown, socket?: Socket) => void): void => {
@@ -46,16 +45,6 @@ export function openAgent(protocol: string, caFile?: string): Agent {
       addRequest(sent, target);
     },
   });
-}
-
-/**
- * Node.js 24 fails a request whose connected socket has unread bytes, which it takes for a stale
- * response. Before the end of the handshake they are only a quick server's part of it.
- */
-function expectHandshakeBytes(socket: Socket): void {
-  const handle = Object(Reflect.get(socket, '_handle'));
-  handle.hasPendingRead = (): boolean => false;
-  socket.once('secureConnect', () => Reflect.deleteProperty(handle, 'hasPendingRead'));
 }
 
 function proxyOf({ host, port }: Target, isSecure: boolean): HttpProxy | undefined {

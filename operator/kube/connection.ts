@@ -5,6 +5,7 @@
 import { Agent as HttpAgent, type RequestOptions as HttpOptions } from 'node:http';
 import { Agent, type RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
+import { allowQuickHandshakes } from '../../lib/process/quick-handshake.ts';
 import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { SOCKETS_MAX, TCP_KEEP_ALIVE_MS } from './limits.ts';
 
@@ -36,7 +37,9 @@ export function openConnection(kubeconfig?: string, contextName?: string): Conne
       await config.applyToHTTPSOptions(given);
       const options = server.protocol === 'https:' ? withSystemCas(given) : given;
       // The library creates an agent for each request. Use ours instead, unless a proxy is needed.
-      return cluster.proxyUrl === undefined ? { ...options, agent } : options;
+      if (cluster.proxyUrl === undefined) return { ...options, agent };
+      if (options.agent instanceof HttpAgent) allowQuickHandshakes(options.agent);
+      return options;
     },
     close: () => agent.destroy(),
   };
