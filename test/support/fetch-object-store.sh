@@ -27,7 +27,7 @@ fetch() {
 if [ "${1:-}" = azurite ]; then
   fetch "$cache/azurite-$azurite" npm install --silent --no-audit --no-fund --no-save --ignore-scripts "azurite@$azurite" --prefix
   echo "$cache/azurite-$azurite/node_modules/.bin/azurite-blob"
-elif command -v micromamba >/dev/null &&
+elif { [ -d "$cache/minio-$minio" ] || command -v micromamba >/dev/null; } &&
   fetch "$cache/minio-$minio" micromamba create --yes --quiet --override-channels --channel conda-forge "minio-server=$minio" --prefix; then
   echo "$cache/minio-$minio/bin/minio"
 else
