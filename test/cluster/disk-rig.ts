@@ -25,7 +25,11 @@ export async function holdingLease<T>(
     await delay(1000);
     const { ttl } = await retried('the lease', () => cluster.anyClient().leases.timeToLive(id));
     assert.ok(ttl > 0, 'the lease is lost');
-    await cluster.anyClient().leases.revoke(id);
+    // A member that catches up by a snapshot cannot answer the writes that the snapshot contains.
+    await retried('the revocation', async () => {
+      const { leases } = cluster.anyClient();
+      if ((await leases.timeToLive(id)).ttl >= 0) await leases.revoke(id);
+    });
     return result;
   } finally {
     clearInterval(timer);
