@@ -145,6 +145,8 @@ async function damagedCheckpoints(scenario: Scenario): Promise<string> {
   cpSync(scenario.dataDir, early, { recursive: true });
   const [later, laterCalls] = await startAgain(scenario, before, () => true);
   await put(laterCalls, 20_000, MANY_CHANGES, 'later');
+  // A slow stop saves no checkpoint, and would leave one that is valid for the early copy.
+  await checkpointOf(later, Number.parseInt(before, 10) + 1);
   await later.stop();
   const lateCheckpoint = readFileSync(file);
   rmSync(scenario.dataDir, { recursive: true });
