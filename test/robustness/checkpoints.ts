@@ -144,9 +144,10 @@ async function damagedCheckpoints(scenario: Scenario): Promise<string> {
   const early = join(scenario.root, 'early');
   cpSync(scenario.dataDir, early, { recursive: true });
   const [later, laterCalls] = await startAgain(scenario, before, () => true);
+  const firstLater = await put(laterCalls, 0, 1, 'later');
   await put(laterCalls, 20_000, MANY_CHANGES, 'later');
   // A slow stop saves no checkpoint, and would leave one that is valid for the early copy.
-  await checkpointOf(later, Number.parseInt(before, 10) + 1);
+  await checkpointOf(later, firstLater);
   await later.stop();
   const lateCheckpoint = readFileSync(file);
   rmSync(scenario.dataDir, { recursive: true });
