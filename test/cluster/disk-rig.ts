@@ -25,14 +25,21 @@ export async function holdingLease<T>(
     await delay(1000);
     const { ttl } = await retried('the lease', () => cluster.anyClient().leases.timeToLive(id));
     assert.ok(ttl > 0, 'the lease is lost');
-    // A member that catches up by a snapshot cannot answer the writes that the snapshot contains.
-    await retried('the revocation', async () => {
-      const { leases } = cluster.anyClient();
-      if ((await leases.timeToLive(id)).ttl >= 0) await leases.revoke(id);
-    });
+    await revoke(cluster, id);
     return result;
   } finally {
     clearInterval(timer);
+  }
+}
+
+/** A member that catches up by a snapshot cannot answer the writes that the snapshot contains. */
+async function revoke(cluster: TestCluster, id: bigint): Promise<void> {
+  const { leases } = cluster.anyClient();
+  try {
+    await leases.revoke(id);
+  } catch (error) {
+    const isApplied = /timed out/.test(error.message) && (await leases.timeToLive(id)).ttl < 0;
+    if (!isApplied) throw error;
   }
 }
 
