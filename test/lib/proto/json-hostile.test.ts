@@ -1,15 +1,16 @@
 // Goal: no body costs a member more than its size allows. Method: the worst that fits into the
-// largest body, read as the gateway reads it, and the processor time that takes. The best of some
-// tries is compared, because code is compiled and garbage collected at any time. A failure means
-// that one request can hold up everybody else.
+// largest body, read as the gateway reads it, and its processor time as a multiple of that of
+// `JSON.parse`, because machines differ. The best of some tries is compared, because code is
+// compiled and garbage collected at any time. A failure means that one request can hold up
+// everybody else.
 import { expect, test } from 'vitest';
 import { jsonMessage } from '../../../lib/proto/json/descriptor.ts';
 import { JsonReader } from '../../../lib/proto/json/json-reader.ts';
 import { HTTP_BODY_BYTES_MAX } from '../../../server/listen/limits.ts';
 
 const TRIES = 8;
-/** The dearest takes 50 on a quiet machine, 150 on a busy one; what grows faster takes minutes. */
-const CPU_MS_MAX = 250;
+/** The most expensive body has a ratio of 6 to 11. A quadratic cost takes minutes. */
+const RATIO_MAX = 25;
 
 /** As many of `part` as fit between the two ends. */
 function full(start: string, part: string, end = ''): string {
@@ -24,9 +25,23 @@ function deepValue(): string {
   return full(start, 'AAAA', `"}}]}${'}]}'.repeat(depth)}`);
 }
 
+/** The least processor time of `action` in some tries, which end at one below `enoughMs`. */
+function bestCpuMs(action: () => void, enoughMs = 0): number {
+  let cpuMs = Number.POSITIVE_INFINITY;
+  for (let i = 0; i < TRIES && cpuMs >= enoughMs; i++) {
+    const before = process.cpuUsage();
+    action();
+    const { user, system } = process.cpuUsage(before);
+    cpuMs = Math.min(cpuMs, (user + system) / 1000);
+  }
+  return cpuMs;
+}
+
+const LINE_BREAKS = full('{"value":"', 'A\\n', '"}');
+
 const ROWS: readonly (readonly [name: string, type: string, body: string])[] = [
   ['an honest value', 'PutRequest', full('{"value":"', 'AAAA', '"}')],
-  ['a value with line breaks', 'PutRequest', full('{"value":"', 'A\\n', '"}')],
+  ['a value with line breaks', 'PutRequest', LINE_BREAKS],
   ['a value of escapes', 'PutRequest', full('{"value":"', '\\u0041', '"}')],
   ['a value below many messages', 'TxnRequest', deepValue()],
   ['arrays in arrays', 'PutRequest', full('{"a":', '[')],
@@ -48,16 +63,13 @@ const ROWS: readonly (readonly [name: string, type: string, body: string])[] = [
 test.each(ROWS)('%s', (_name, type, body) => {
   const reader = new JsonReader();
   const bytes = Buffer.from(body);
-  let cpuMs = Number.POSITIVE_INFINITY;
-  for (let i = 0; i < TRIES && cpuMs >= CPU_MS_MAX; i++) {
-    const before = process.cpuUsage();
+  const cpuMsMax = RATIO_MAX * bestCpuMs(() => JSON.parse(LINE_BREAKS));
+  const cpuMs = bestCpuMs(() => {
     try {
       reader.read(jsonMessage(type), bytes);
     } catch {
       // Most are refused; how long that takes is the question.
     }
-    const { user, system } = process.cpuUsage(before);
-    cpuMs = Math.min(cpuMs, (user + system) / 1000);
-  }
-  expect(cpuMs).toBeLessThan(CPU_MS_MAX);
+  }, cpuMsMax);
+  expect(cpuMs).toBeLessThan(cpuMsMax);
 });
