@@ -1,7 +1,7 @@
 // Exports a stopped member's store and the rest of its log to a snapshot file, even if the member
 // cannot start. The data directory is not modified.
 
-import { createReadStream, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -9,10 +9,8 @@ import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
-import { publishFile, writeScratchFile } from '../../lib/process/durable-files.ts';
-import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
+import { publishFile } from '../../lib/process/durable-files.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
-import { BboltError } from '../../server/storage/bbolt/page.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
@@ -22,6 +20,7 @@ import { holdsWrites } from '../../server/storage/rocks/opening/generation-direc
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openPartFile } from '../part-file.ts';
+import { copyBbolt } from './bbolt-copy.ts';
 import {
   applyLogTail,
   exportWithLogTail,
@@ -99,30 +98,12 @@ export async function saveStore(paths: DataPaths, file: string, isSalvage: boole
       await explained(paths, () => salvageInto(paths, target), '');
     } else {
       const read = await readMember(paths, target);
-      if (read.file !== part.path) {
-        await writeScratchFile(part.path, createReadStream(read.file));
-        checkCopy(part.path, read.file);
-      }
+      if (read.file !== part.path) await copyBbolt(read.file, part.path);
     }
     addHash(part.path);
     await publishFile(part.path, file);
   } finally {
     for (const path of [part.path, scratch]) rmSync(path, { recursive: true, force: true });
-  }
-}
-
-/** Reads every record, because a hash would vouch for the copy of a damaged bbolt file too. */
-function checkCopy(path: string, source: string): void {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
-  try {
-    const reader = new BboltReader(file);
-    for (const name of reader.bucketNames()) for (const _ of reader.pairs(name));
-  } catch (cause) {
-    if (!(cause instanceof BboltError)) throw cause;
-    const advice = "use another member or a backup, or repair a copy with etcd's bbolt surgery";
-    throw new ExitError(Exit.error, `${source} is damaged: ${cause.message}; ${advice}`, { cause });
-  } finally {
-    file.close();
   }
 }
 

@@ -2,7 +2,7 @@
 // snapshot is restored and read. A failure means a wrong value, or a loss that was not reported.
 
 import * as fs from 'node:fs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient, putOp } from '../../client/index.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { startServer } from '../../server/embed/index.ts';
@@ -176,4 +176,55 @@ it('neither a salvage nor a save calls the copy of a damaged bbolt file good', a
     expect([status, stderr]).toEqual([1, expect.stringContaining('snap/db is damaged: ')]);
     expect(fs.existsSync(`${utl.directory}/bad.db`)).toBe(false);
   }
+});
+
+describe('the copy of a bbolt file with intact pages', () => {
+  const save = (command: string, dataDir: string) =>
+    utl.run(['snapshot', command, `${dataDir}.db`, `--data-dir=${dataDir}`]);
+
+  /** A restored directory, whose bbolt file `change` has edited. */
+  async function restoredWith(dataDir: string, change: (bytes: Buffer) => Buffer) {
+    await utl.run(['snapshot', 'restore', 'records.db', `--data-dir=${dataDir}`]);
+    const file = `${utl.directory}/${dataDir}/member/snap/db`;
+    fs.writeFileSync(file, change(fs.readFileSync(file)));
+  }
+
+  beforeAll(async () => {
+    await withMember(`${utl.directory}/records`, async (client) => {
+      await client.kv.put('some-key', 'value');
+      await client.leases.grant(600, { id: 0x7777_7777n });
+      await client.auth.userAdd('some-user', 'secret');
+      await client.auth.roleAdd('some-role');
+    });
+    await save('save', 'records');
+  });
+
+  it.each([
+    ['key', '\x0a\x08some-key'],
+    ['lease', '\x08\xf7\xee\xdd\xbb\x07'],
+    ['authUsers', '\x0a\x09some-user'],
+    ['authRoles', '\x0a\x09some-role'],
+  ])('is refused for a damaged record of the bucket %s', async (bucket, record) => {
+    await restoredWith(bucket, (bytes) =>
+      Buffer.from(
+        bytes.toString('latin1').replaceAll(record, '\xff'.repeat(record.length)),
+        'latin1',
+      ),
+    );
+    for (const command of ['salvage', 'save']) {
+      const { status, stderr } = await save(command, bucket);
+      const cause = `snap/db is damaged: a record of the bucket "${bucket}" cannot be decoded`;
+      expect([status, stderr]).toEqual([1, expect.stringContaining(cause)]);
+      expect(fs.existsSync(`${utl.directory}/${bucket}.db`)).toBe(false);
+    }
+  });
+
+  it('can be restored although stray bytes follow the last page', async () => {
+    await restoredWith('stray', (bytes) => Buffer.concat([bytes, Buffer.alloc(100)]));
+    expect((await save('save', 'stray')).status).toBe(0);
+    const { status } = await utl.run(['snapshot', 'restore', 'stray.db', '--data-dir=from-stray']);
+    expect(status).toBe(0);
+    const read = (client) => client.kv.getString('some-key');
+    expect(await withMember(`${utl.directory}/from-stray`, read)).toBe('value');
+  });
 });
