@@ -67,6 +67,10 @@ export const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   'The same beside a tainted voter': [
     'local cordon unread second-node spare closed roll scale-in first-tainted',
   ],
+  'The same beside a full disk or database': product(VOLUMES, [
+    'cordon all-nodes spare drained roll scale-in short-peer',
+    'cordon all-nodes spare closed roll scale-in quota',
+  ]),
   'A roll of one member': product(VOLUMES, CLOSURES, ['one-node spare closed roll 1-member']),
   'Nodes that come on demand': product(VOLUMES, CLOSURES, [
     'all-nodes no-spare deleted quiet autoscaler',
