@@ -257,10 +257,13 @@ class ListenerGroup implements Listeners {
     if (this.#closing) connection?.drain();
   }
 
-  // A connection that has sent nothing can be closed immediately.
   #release(socket: Socket, connection: ServedConnection | undefined): void {
     if (connection !== undefined) connection.drain();
+    // A connection that has sent nothing can be closed immediately.
     else if (socket.bytesRead === 0) socket.destroy();
+    // A probe that has given up looks half-closed, and its check may outlast the grace period.
+    if (socket.readableEnded) socket.end();
+    else socket.once('end', () => socket.end());
   }
 
   #emptied(graceMs: number): Promise<void> {

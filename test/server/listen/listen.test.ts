@@ -112,6 +112,24 @@ describe.each(['1.1', '1.0'])('a client of HTTP/%s that closes its sending side'
     (await dial(await start(undefined, { http }))).end(request);
     await expect.poll(() => isGone).toBe(true);
   });
+
+  test.each(['before', 'during'])('does not delay a stop by leaving %s it', async (when) => {
+    let accepted: Socket;
+    let isAsked = false;
+    const onAccepted = (socket) => (accepted = socket);
+    const listeners = await start(undefined, { http: () => (isAsked = true) }, { onAccepted });
+    const socket = await dial(listeners);
+    socket.write(request);
+    await expect.poll(() => isAsked).toBe(true);
+    if (when === 'before') {
+      socket.destroy();
+      await once(accepted, 'end');
+    }
+    const closed = listeners.close(3_600_000);
+    socket.destroy();
+    await closed;
+    expect(accepted.destroyed).toBe(true);
+  });
 });
 
 test('a client of HTTP/2 that expects a status 100 gets it', async () => {
