@@ -12,6 +12,8 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const OPENING_BRACE = 0x7b;
 const CLOSING_BRACE = 0x7d;
+/** The highest of JSON's whitespace bytes. The handler refuses the other bytes below it. */
+const SPACE = 0x20;
 
 export class OpenBody implements HttpBodyParts {
   readonly #waiting: ByteQueue = new ByteQueue();
@@ -60,12 +62,14 @@ export class OpenBody implements HttpBodyParts {
     this.#plan();
   }
 
+  /** Whitespace between objects counts too: a byte that waited would look like a stalled upload. */
   #endsObject(byte: number): boolean {
     if (this.#place === 'escape') this.#place = 'string';
     else if (byte === QUOTE) this.#place = this.#place === 'string' ? 'outside' : 'string';
     else if (this.#place === 'string') this.#place = byte === BACKSLASH ? 'escape' : 'string';
     else if (byte === OPENING_BRACE) this.#depth++;
     else if (byte === CLOSING_BRACE) return --this.#depth <= 0;
+    else return byte <= SPACE && this.#depth <= 0;
     return false;
   }
 
