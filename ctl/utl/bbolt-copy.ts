@@ -6,11 +6,12 @@ import { utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { writeScratchFile } from '../../lib/process/durable-files.ts';
 import { decodeLease } from '../../lib/proto/gen/lease.ts';
+import { decodeAlarmMember } from '../../lib/proto/gen/rpc.ts';
 import { decodeRole, decodeUser } from '../../server/auth/auth-record.ts';
 import { BboltReader, type Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { BboltError } from '../../server/storage/bbolt/page.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { mainRevision, ownerOf } from './revision-record.ts';
+import { isCompactionMark, mainRevision, ownerOf } from './revision-record.ts';
 
 type Decoder = (record: Pair) => unknown;
 
@@ -20,6 +21,8 @@ const DECODERS: ReadonlyMap<string, Decoder> = new Map<string, Decoder>([
   ['lease', ([, value]) => decodeLease(value)],
   ['authUsers', ([, value]) => decodeUser(value)],
   ['authRoles', ([, value]) => decodeRole(value)],
+  ['alarm', ([key]) => decodeAlarmMember(key)],
+  ['meta', ([key, value]) => isCompactionMark(key) && mainRevision(value)],
 ]);
 
 /** Throws ExitError if `source` is damaged. */

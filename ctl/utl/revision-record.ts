@@ -1,6 +1,6 @@
 // Parses records of the "key" bucket: revision, tombstone mark and key. The file is untrusted, so
 // malformed records are rejected. etcd: server/storage/mvcc/revision.go.
-import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { equalBytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
@@ -21,6 +21,11 @@ export const MetaKey: Readonly<
   consistentIndex: utf8Bytes('consistent_index'),
   term: utf8Bytes('term'),
 };
+
+/** True for a key of the bucket "meta" whose value is the revision of a compaction. */
+export function isCompactionMark(key: Uint8Array): boolean {
+  return equalBytes(key, MetaKey.scheduledCompact) || equalBytes(key, MetaKey.finishedCompact);
+}
 
 const PLAIN_BYTES = 17;
 const TOMBSTONE_BYTES = 18;

@@ -15,7 +15,7 @@ import {
   salvageStore,
 } from '../../server/storage/rocks/offline/salvage-store.ts';
 import { exportWithLogTail, hasWrites, readLogTail, storedIn, type Target } from './log-tail.ts';
-import { KEY_BUCKET, MetaKey, mainRevision, revisionKey } from './revision-record.ts';
+import { isCompactionMark, KEY_BUCKET, mainRevision, revisionKey } from './revision-record.ts';
 import { Losses } from './salvage-losses.ts';
 
 /** Writes the database of the member to `file`, and prints the losses. */
@@ -83,8 +83,7 @@ async function compactedRevision({ view }: SalvagedStore): Promise<number> {
   let revision = 0;
   for await (const batch of view.pairs('meta')) {
     for (const [key, value] of batch) {
-      if (equalBytes(key, MetaKey.scheduledCompact) || equalBytes(key, MetaKey.finishedCompact))
-        revision = Math.max(revision, mainRevision(value));
+      if (isCompactionMark(key)) revision = Math.max(revision, mainRevision(value));
     }
   }
   return revision;

@@ -195,6 +195,8 @@ describe('the copy of a bbolt file with intact pages', () => {
       await client.leases.grant(600, { id: 0x7777_7777n });
       await client.auth.userAdd('some-user', 'secret');
       await client.auth.roleAdd('some-role');
+      await client.kv.compact(2, { physical: true });
+      await client.maintenance.activateAlarm({ memberId: 0x6666_6666n, alarm: 1 });
     });
     await save('save', 'records');
   });
@@ -204,12 +206,12 @@ describe('the copy of a bbolt file with intact pages', () => {
     ['lease', '\x08\xf7\xee\xdd\xbb\x07'],
     ['authUsers', '\x0a\x09some-user'],
     ['authRoles', '\x0a\x09some-role'],
+    ['alarm', '\x08\xe6\xcc\x99\xb3\x06'],
+    ['meta', '(?<=finishedCompactRev.{8})_'],
   ])('is refused for a damaged record of the bucket %s', async (bucket, record) => {
+    const garble = (found: string) => '\xff'.repeat(found.length);
     await restoredWith(bucket, (bytes) =>
-      Buffer.from(
-        bytes.toString('latin1').replaceAll(record, '\xff'.repeat(record.length)),
-        'latin1',
-      ),
+      Buffer.from(bytes.toString('latin1').replace(new RegExp(record, 'gs'), garble), 'latin1'),
     );
     for (const command of ['salvage', 'save']) {
       const { status, stderr } = await save(command, bucket);
