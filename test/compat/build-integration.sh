@@ -12,12 +12,13 @@ work=$cache/integration-$(cd "$here" && cat build-integration.sh go-tree.sh inte
 # shellcheck source=go-tree.sh
 . "$here/go-tree.sh"
 
-# Removes the methods that the adapter replaces, and the imports that only they used.
+# Removes the functions that the adapter replaces, and the imports that only they used.
 adapt_harness() {
   cp "$here"/integration/*.go .
   sed -E -i \
     -e '/^func \(m \*member\) (Launch|Close|Pause|Resume|InjectPartition|RecoverPartition)\(/,/^}/d' \
     -e '/^func \(c \*cluster\) waitVersion\(/,/^}/d' \
+    -e '/^func checkLeaderTransition\(/,/^}/d' \
     -e '/^import \(/,/^\)/{/["/](tls|log|httptest|tlsutil|etcdhttp|v2http|v3client|v3election|v3lock|v3rpc|verify|cmux)"$/d}' \
     -e '/^type member struct/a options memberConfig' \
     -e '/^\tm.Name = mcfg.name/a m.options = mcfg' cluster.go

@@ -118,6 +118,19 @@ func (c *cluster) waitVersion() {
 	}
 }
 
+// checkLeaderTransition waits until m knows a leader other than oldLead. It asks once per round,
+// because two status requests could see the old leader first and then no leader.
+func checkLeaderTransition(m *member, oldLead uint64) uint64 {
+	for {
+		if lead := m.s.Lead(); lead != 0 && lead != oldLead {
+			return lead
+		}
+		if !m.s.pause() {
+			return 0
+		}
+	}
+}
+
 func (m *member) flags(peerAddress, statusSocket string) []string {
 	clientURLs := []string{"unix://" + statusSocket}
 	for _, listener := range m.ClientListeners {
