@@ -1,14 +1,15 @@
 // Goal: no legal frame costs more than it should, however many streams are open: none holds up the
 // event loop, and with it everybody else. Method: a table of floods against a connection with all
 // the streams it may have, each waiting for a window to send its answer. A row limits the most
-// expensive turn to a percentage of the cost of opening those streams, because machines differ. The
-// best of some tries counts: code is compiled and garbage collected at any time. A failure means
-// that one client can freeze a member.
+// expensive turn to a percentage of a fixed amount of work, because machines differ. The best of
+// some tries counts: code is compiled and garbage collected at any time. A failure means that one
+// client can freeze a member.
 
 import { expect, test } from 'vitest';
 import { SPREAD } from '../../../lib/base/number-map.ts';
 import { FrameType } from '../../../server/http2/frames.ts';
 import { CONCURRENT_STREAMS_MAX } from '../../../server/http2/limits.ts';
+import { threadTimeMs } from '../../support/thread-time.ts';
 import { frame, setting, uint32 } from '../http2/peer.ts';
 import { HostileClient } from './hostile-client.ts';
 
@@ -64,7 +65,7 @@ function collidingIds(): number[] {
 const ROWS: readonly Row[] = [
   [
     'frames on streams with chosen ids',
-    40,
+    30,
     (client) => {
       const ids = collidingIds();
       for (const id of ids) {
@@ -75,28 +76,28 @@ const ROWS: readonly Row[] = [
       client.flood(() => frame(8, 0, ids.at(-1 - (i++ % 100)) ?? 1, uint32(1)));
     },
   ],
-  ['SETTINGS, a larger window each', 65, flood((i) => frame(4, 0, 0, setting(4, i)))],
-  ['SETTINGS, a window that comes and goes', 65, flood((i) => frame(4, 0, 0, setting(4, i % 2)))],
-  ['SETTINGS without a change', 40, flood(() => frame(4, 0, 0, setting(4, 0)))],
-  ['SETTINGS of 2700 settings', 40, flood((i) => frame(4, 0, 0, manySettings(i)))],
-  ['acks of SETTINGS', 40, flood(() => frame(4, 1, 0))],
-  ['PING', 40, flood(() => frame(6, 0, 0, new Uint8Array(8)))],
-  ['PRIORITY', 40, flood((i) => frame(2, 0, streamOf(i), [0, 0, 0, 0, 0]))],
-  ['WINDOW_UPDATE of 1 for a stream', 40, flood((i) => frame(8, 0, streamOf(i), uint32(1)))],
-  ['WINDOW_UPDATE of 1 for all', 40, flood(() => frame(8, 0, 0, uint32(1)))],
-  ['RST_STREAM', 40, flood((i) => frame(3, 0, streamOf(i), uint32(8)))],
-  ['GOAWAY', 40, flood(() => frame(7, 0, 0, new Uint8Array(8)))],
-  ['unknown frames', 40, flood(() => frame(0x33, 0, 0))],
-  ['empty DATA', 40, flood((i) => frame(0, 0, streamOf(i)))],
-  ['DATA of padding', 40, flood((i) => frame(0, 8, streamOf(i), [1, 0]))],
-  ['DATA of a byte', 40, flood((i) => frame(0, 0, streamOf(i), [0]))],
-  ['empty CONTINUATION', 40, flood((i) => frame(i === 0 ? 1 : 9, 0, 1_000_001))],
-  ['requests above the limit', 50, flood((_i, client) => client.request('/health'))],
-  ['trailers', 40, flood((i) => frame(1, 5, streamOf(i), [0x00, 1, 0x61, 1, 0x62]))],
-  ['a broken rule', 40, flood(() => frame(4, 0, 1))],
+  ['SETTINGS, a larger window each', 50, flood((i) => frame(4, 0, 0, setting(4, i)))],
+  ['SETTINGS, a window that comes and goes', 50, flood((i) => frame(4, 0, 0, setting(4, i % 2)))],
+  ['SETTINGS without a change', 30, flood(() => frame(4, 0, 0, setting(4, 0)))],
+  ['SETTINGS of 2700 settings', 30, flood((i) => frame(4, 0, 0, manySettings(i)))],
+  ['acks of SETTINGS', 30, flood(() => frame(4, 1, 0))],
+  ['PING', 30, flood(() => frame(6, 0, 0, new Uint8Array(8)))],
+  ['PRIORITY', 30, flood((i) => frame(2, 0, streamOf(i), [0, 0, 0, 0, 0]))],
+  ['WINDOW_UPDATE of 1 for a stream', 30, flood((i) => frame(8, 0, streamOf(i), uint32(1)))],
+  ['WINDOW_UPDATE of 1 for all', 30, flood(() => frame(8, 0, 0, uint32(1)))],
+  ['RST_STREAM', 30, flood((i) => frame(3, 0, streamOf(i), uint32(8)))],
+  ['GOAWAY', 30, flood(() => frame(7, 0, 0, new Uint8Array(8)))],
+  ['unknown frames', 30, flood(() => frame(0x33, 0, 0))],
+  ['empty DATA', 30, flood((i) => frame(0, 0, streamOf(i)))],
+  ['DATA of padding', 30, flood((i) => frame(0, 8, streamOf(i), [1, 0]))],
+  ['DATA of a byte', 30, flood((i) => frame(0, 0, streamOf(i), [0]))],
+  ['empty CONTINUATION', 30, flood((i) => frame(i === 0 ? 1 : 9, 0, 1_000_001))],
+  ['requests above the limit', 40, flood((_i, client) => client.request('/health'))],
+  ['trailers', 30, flood((i) => frame(1, 5, streamOf(i), [0x00, 1, 0x61, 1, 0x62]))],
+  ['a broken rule', 30, flood(() => frame(4, 0, 1))],
   [
     'streams that are opened and reset at once',
-    65,
+    50,
     (client) => {
       let id = -1;
       const pair = () => {
@@ -109,7 +110,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'a cut connection',
-    50,
+    40,
     (client) => {
       client.open(CONCURRENT_STREAMS_MAX, ANSWER);
       client.measure(() => client.cut());
@@ -117,27 +118,30 @@ const ROWS: readonly Row[] = [
   ],
   [
     'deadlines that all pass at once',
-    40,
+    30,
     (client) => {
       client.open(CONCURRENT_STREAMS_MAX, NEVER, [['grpc-timeout', '1S']]);
       client.nowMs += 1000;
       for (let i = 0; i < 20; i++) client.measure(() => client.pass(20));
     },
   ],
-  ['a stream held back, in pieces of a byte', 40, holdAndResume(1)],
-  ['a stream held back, in messages of no bytes', 80, holdAndResume(5)],
+  ['a stream held back, in pieces of a byte', 30, holdAndResume(1)],
+  ['a stream held back, in messages of no bytes', 60, holdAndResume(5)],
 ];
 
-/** The processor time of opening all streams once. */
-function openingMs(): number {
-  const client = new HostileClient();
-  client.measure(() => client.open(CONCURRENT_STREAMS_MAX, ANSWER));
-  client.cut();
-  return client.turnMs;
+const RECORDS = JSON.stringify(
+  Array.from({ length: 10_000 }, (_, id) => ({ id, path: ANSWER, queue: [id] })),
+);
+
+/** About 100 ms. It uses none of our code, so that a fault of ours cannot raise the limits. */
+function fixedWorkMs(): number {
+  const beforeMs = threadTimeMs();
+  for (let i = 0; i < 20; i++) JSON.parse(RECORDS);
+  return threadTimeMs() - beforeMs;
 }
 
 test.each(ROWS)('%s: no turn above %i percent', (_name, percentMax, attack) => {
-  const turnMsMax = (percentMax / 100) * Math.min(openingMs(), openingMs(), openingMs());
+  const turnMsMax = (percentMax / 100) * Math.min(fixedWorkMs(), fixedWorkMs(), fixedWorkMs());
   let turnMs = Number.POSITIVE_INFINITY;
   for (let i = 0; i < TRIES && turnMs >= turnMsMax; i++) {
     const client = new HostileClient();
