@@ -141,13 +141,14 @@ function fixedWorkMs(): number {
 }
 
 test.each(ROWS)('%s: no turn above %i percent', (_name, percentMax, attack) => {
-  const turnMsMax = (percentMax / 100) * Math.min(fixedWorkMs(), fixedWorkMs(), fixedWorkMs());
-  let turnMs = Number.POSITIVE_INFINITY;
-  for (let i = 0; i < TRIES && turnMs >= turnMsMax; i++) {
+  let percent = Number.POSITIVE_INFINITY;
+  for (let i = 0; i < TRIES && percent >= percentMax; i++) {
+    // The work is measured around each try, because the load of the machine changes.
+    const beforeMs = fixedWorkMs();
     const client = new HostileClient();
     attack(client);
     client.cut();
-    turnMs = Math.min(turnMs, client.turnMs);
+    percent = (100 * client.turnMs) / Math.min(beforeMs, fixedWorkMs());
   }
-  expect(turnMs).toBeLessThan(turnMsMax);
+  expect(percent).toBeLessThan(percentMax);
 });
