@@ -6,9 +6,9 @@ import { delimiter, dirname, join, resolve, sep } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { readTextFile } from '../../lib/process/text-file.ts';
-import { parseYaml } from '../../lib/yaml/yaml.ts';
 import { isJson } from './decode.ts';
 import type { KubeconfigFile } from './kubeconfig.ts';
+import { parseKubeconfig } from './kubeconfig-yaml.ts';
 
 /** Throws if a file cannot be read, since the next one may lead to another cluster. */
 export function readKubeconfigs(named: string | undefined): readonly KubeconfigFile[] {
@@ -17,9 +17,7 @@ export function readKubeconfigs(named: string | undefined): readonly KubeconfigF
       return readKubeconfig(path);
     } catch (cause) {
       if (named === undefined && hasCode(cause, 'ENOENT')) return [];
-      // Further lines quote the file, which has keys.
-      const [reason] = messageOf(cause).split('\n');
-      throw new Error(`error loading config file "${path}": ${reason}`, { cause });
+      throw new Error(`error loading config file "${path}": ${messageOf(cause)}`, { cause });
     }
   });
 }
@@ -33,7 +31,7 @@ function defaultPaths(): readonly string[] {
 }
 
 function readKubeconfig(path: string): KubeconfigFile {
-  const content = parseYaml(readTextFile(path)) ?? {};
+  const content = parseKubeconfig(readTextFile(path)) ?? {};
   if (!isJson(content)) throw new Error('it is not a mapping of keys');
   const beside = (name: string): string => resolve(dirname(path), name);
   return {

@@ -78,7 +78,7 @@ function withPaths(entry: Entry | undefined): Json {
   return Object.fromEntries(resolved);
 }
 
-/** YAML reads a name of digits as a number. */
+/** YAML reads some names as numbers or booleans. */
 function nameOf(value: unknown): string {
-  return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+  return ['string', 'number', 'boolean'].includes(typeof value) ? String(value) : '';
 }
