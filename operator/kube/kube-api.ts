@@ -115,7 +115,11 @@ export class KubeApi {
   /** The first `limit` objects that match. `metadata.continue` is set if there are more. */
   firstPage(
     place: Place,
-    query: { readonly limit: number; readonly fieldSelector: string },
+    query: {
+      readonly limit: number;
+      readonly fieldSelector: string;
+      readonly resourceVersion?: '0';
+    },
     signal: AbortSignal,
   ): Promise<unknown> {
     return this.#rest.request({ method: 'GET', path: pathOfPlace(place), query, signal });

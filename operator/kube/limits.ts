@@ -85,5 +85,9 @@ export const SUSPECT_NODE_AGE_MS = 10_000;
 export const NODE_DEADLINE_MS = 5_000;
 /** Nodes that are searched for a free one. Each takes about 20 kB. */
 export const NODES_LISTED_MAX = 100;
+/** Nodes whose Pods are read to find room for a member. Each takes about 1 MB. */
+export const NODES_EXAMINED_MAX = 5;
+/** Twice the 250 Pods that large nodes allow. A node with more counts as full. */
+export const NODE_PODS_MAX = 500;
 /** Kubernetes supports 5,000 Nodes. */
 export const NODES_KNOWN_MAX = 5_000;

@@ -1,10 +1,10 @@
 // Reads the Nodes that members run on, by name. There is no informer: a large Kubernetes cluster
 // has thousands of constantly changing Nodes, and the operator may lack permission to read them. In
 // that case it relies on the Pods alone. While a voter is down, or a roll meets a tainted node, it
-// also lists one page of Nodes, which shows whether one is free.
+// also lists one page of Nodes, which shows whether one is free, and node-room.ts examines a few.
 import { anySignal } from '../../lib/process/any-signal.ts';
 import { findCondition } from '../api/conditions.ts';
-import type { Pod } from '../api/kube-objects.ts';
+import type { PassedOn, Pod } from '../api/kube-objects.ts';
 import type { ObservedNode, ObservedObjects } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
@@ -12,10 +12,12 @@ import { KubeError } from './kube-error.ts';
 import {
   NODE_AGE_MS,
   NODE_DEADLINE_MS,
+  NODES_EXAMINED_MAX,
   NODES_KNOWN_MAX,
   NODES_LISTED_MAX,
   SUSPECT_NODE_AGE_MS,
 } from './limits.ts';
+import { NodeRoom } from './node-room.ts';
 
 const LABEL_ZONE = 'topology.kubernetes.io/zone';
 
@@ -31,6 +33,7 @@ type Nodes = Pick<ObservedObjects, 'nodes' | 'unreadNodes' | 'listedNodes'>;
 
 export class NodeReader {
   readonly #api: KubeApi;
+  readonly #room: NodeRoom;
   /** In the order in which they were read. */
   readonly #known: Map<string, Known> = new Map();
   /** The latest list of Nodes, shared by all clusters. */
@@ -38,6 +41,7 @@ export class NodeReader {
 
   constructor(api: KubeApi) {
     this.#api = api;
+    this.#room = new NodeRoom(api);
   }
 
   /** Returns the members' Nodes. Never fails: a Node that cannot be read is left out. */
@@ -67,7 +71,14 @@ export class NodeReader {
       [...found.values()].some(({ isReady }) => !isReady);
     const listed = isPlaceSought && found.size > 0 ? await this.#list(within) : {};
     const unreadNodes = [...names].filter((name) => !this.#known.has(name));
-    return { ...listed, unreadNodes, nodes: new Map([...(listed.nodes ?? []), ...found]) };
+    const nodes = new Map([...(listed.nodes ?? []), ...found]);
+    await Promise.all(
+      nodesToExamine(nodes, pods, names).map(async ([name, node]) => {
+        const hasRoom = await this.#room.fits(waitingForRoom(pods), name, node, within);
+        nodes.set(name, { ...node, mayBeFull: !hasRoom });
+      }),
+    );
+    return { ...listed, unreadNodes, nodes };
   }
 
   #list(signal: AbortSignal): Promise<Nodes> {
@@ -115,10 +126,46 @@ export class NodeReader {
   }
 }
 
+/**
+ * The nodes whose room matters most: open ones without a member, first those in the zones with the
+ * fewest members. This only saves requests: the planner decides which nodes admit the Pod.
+ */
+export function nodesToExamine(
+  nodes: ReadonlyMap<string, ObservedNode>,
+  pods: readonly Pod[],
+  taken: ReadonlySet<string>,
+): readonly (readonly [string, ObservedNode])[] {
+  const [pod] = waitingForRoom(pods);
+  if (pod === undefined) return [];
+  const zones = pods.flatMap(({ spec }) => nodes.get(spec.nodeName ?? '')?.zone ?? []);
+  const membersNear = ({ zone }: ObservedNode): number =>
+    zones.filter((each) => each === zone).length;
+  const isOpen = ({ isReady, labels, taints = [] }: ObservedNode): boolean =>
+    isReady &&
+    taints.every((taint) => taint['effect'] === 'PreferNoSchedule' || toleratesKey(pod, taint)) &&
+    Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => labels?.[key] === value);
+  return [...nodes]
+    .filter(([name, node]) => !taken.has(name) && isOpen(node))
+    .sort(([, a], [, b]) => membersNear(a) - membersNear(b))
+    .slice(0, NODES_EXAMINED_MAX);
+}
+
+/** The unschedulable Pods for which the scheduler counts full nodes. */
+function waitingForRoom(pods: readonly Pod[]): readonly Pod[] {
+  return pods.filter(
+    ({ status }) =>
+      status?.unschedulable && /Insufficient |Too many pods/.test(status.problem ?? ''),
+  );
+}
+
+function toleratesKey({ spec }: Pod, taint: PassedOn): boolean {
+  return spec.tolerations?.some(({ key }) => key === taint['key']) === true;
+}
+
 /** True if the Pod's node has a taint whose key the Pod does not tolerate. */
-function hasNewTaint({ spec }: Pod, nodes: ReadonlyMap<string, ObservedNode>): boolean {
-  const { taints = [] } = nodes.get(spec.nodeName ?? '') ?? {};
-  return taints.some((taint) => !spec.tolerations?.some(({ key }) => key === taint['key']));
+function hasNewTaint(pod: Pod, nodes: ReadonlyMap<string, ObservedNode>): boolean {
+  const { taints = [] } = nodes.get(pod.spec.nodeName ?? '') ?? {};
+  return taints.some((taint) => !toleratesKey(pod, taint));
 }
 
 function decodePage(page: unknown): Nodes {
@@ -140,6 +187,8 @@ function decodeNode(raw: unknown): ObservedNode {
     isCordoned: spec['unschedulable'] === true,
     labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [key, String(value)])),
     taints: listAt(spec, 'taints'),
+    allocatable: recordAt(raw, 'status', 'allocatable'),
+    mayBeFull: true,
     ...(zone === undefined ? {} : { zone }),
   };
 }

@@ -213,6 +213,9 @@ export interface ObservedNode {
   readonly taints?: readonly PassedOn[];
   /** Its label topology.kubernetes.io/zone. */
   readonly zone?: string;
+  readonly allocatable?: PassedOn;
+  /** True unless the node was examined, and has room for a member's Pod that is unschedulable. */
+  readonly mayBeFull?: boolean;
 }
 
 /** Objects from the API server, mostly through informer caches. */

@@ -255,7 +255,7 @@ export class World {
         const isCordoned = this.cordoned.has(name);
         return [
           name,
-          { isReady, notReadySince, isCordoned, ...(zone === undefined ? {} : { zone }) },
+          { isReady, notReadySince, isCordoned, mayBeFull: true, ...(zone && { zone }) },
         ];
       }),
     );

@@ -1,5 +1,5 @@
 // Evaluates those filters of the scheduler that need only a Node and a Pod: cordons, taints, node
-// selectors and node affinity. Whether a node has room is known only to the scheduler.
+// selectors and node affinity. Whether a node has room also depends on its other Pods.
 
 import type { PassedOn, Pod } from '../../api/kube-objects.ts';
 import type { StringMap } from '../../api/meta.ts';

@@ -3,6 +3,7 @@
 import { Prng } from '../../../lib/base/prng.ts';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import type { Pod } from '../../../operator/api/kube-objects.ts';
+import { nodesToExamine } from '../../../operator/kube/node-reader.ts';
 import type { Action } from '../../../operator/model/action.ts';
 import type { Observed } from '../../../operator/model/observed.ts';
 import { admitted, type Policies } from '../admission.ts';
@@ -145,7 +146,11 @@ export class NodeWorld extends World {
       ];
       node.taints = keys.filter(Boolean).map((key) => ({ key, effect: 'NoSchedule' }));
     }
-    return { nodes: new Map(read), listedNodes };
+    const known = new Map(read);
+    for (const [name, node] of nodesToExamine(known, pods, new Set(own))) {
+      known.set(name, { ...node, mayBeFull: this.full.has(name) });
+    }
+    return { nodes: known, listedNodes };
   }
 
   #hasQuorumWithSpace(): boolean {
