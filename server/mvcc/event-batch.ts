@@ -19,7 +19,7 @@ export interface WatchSource {
   readonly streamedBytesMin: number;
   readonly stats: WatchCounters;
   pin(revision: number): RevisionPin;
-  valueAt(row: number, revision: number): Uint8Array | undefined;
+  valueAt(row: number, revision: number, isReplaced: boolean): Uint8Array | undefined;
 }
 
 /** The counters that the hub updates; see MvccStats. */
@@ -117,7 +117,7 @@ export class EventBatch {
       if (this.#reader.create === this.#reader.mod) return undefined;
     }
     const row = source.index.find(storedKey(value, this.#reader));
-    return row === 0 ? undefined : source.valueAt(row, main - 1);
+    return row === 0 ? undefined : source.valueAt(row, main - 1, true);
   }
 }
 

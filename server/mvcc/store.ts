@@ -263,8 +263,11 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     return row === 0 ? undefined : this.valueAt(row, this.visibleRevision);
   }
 
-  /** The KeyValue an index row had at a revision, undefined when its key did not exist then. */
-  valueAt(row: number, revision: number): Uint8Array | undefined {
+  /**
+   * The KeyValue an index row had at a revision, undefined when its key did not exist then. Only
+   * watchers read a value that `isReplaced`, so it is cached as cheaply as a written one.
+   */
+  valueAt(row: number, revision: number, isReplaced = false): Uint8Array | undefined {
     const index = this.#index;
     if (!index.at(row, revision)) return undefined;
     const { main, sub } = index;
@@ -276,7 +279,8 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.stats.cacheMisses++;
     const value = this.#backend.getRevision(main, sub);
     if (value === undefined) throw this.#missing(main, sub, revision);
-    this.cache.addRead(main, sub, value);
+    if (isReplaced) this.cache.addWritten(main, sub, value);
+    else this.cache.addRead(main, sub, value);
     return value;
   }
 
