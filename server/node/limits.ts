@@ -119,6 +119,7 @@ export const STREAMED_LOG_BYTES_MAX: number = 256 * 1024 * 1024;
  * a snapshot.
  */
 export const LONE_CATCHUP_ENTRIES = 500;
+export const LONE_CATCHUP_BYTES: number = 1024 * 1024;
 
 /**
  * Slice length for work that a client is waiting for, such as large ranges and watcher catch-up.

@@ -13,6 +13,7 @@ import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
   LOG_KEPT_FRACTION,
+  LONE_CATCHUP_BYTES,
   LONE_CATCHUP_ENTRIES,
   SPILLED_LOG_KEPT_FRACTION,
   STREAMED_LOG_BYTES_MAX,
@@ -189,9 +190,11 @@ export class SnapshotKeeper {
       // Past this, the member that gets a snapshot will need another one.
       if (logBytes <= raftLogBytes + catchUpBytes) return;
     }
-    const window = this.#isLone() ? this.#loneCatchupEntries : this.#catchupEntries;
-    const isTooLarge = logBytes > raftLogBytes;
-    const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_FRACTION * raftLogBytes) / logBytes;
+    const isLone = this.#isLone();
+    const window = isLone ? this.#loneCatchupEntries : this.#catchupEntries;
+    const bytesMax = isLone ? Math.min(raftLogBytes, LONE_CATCHUP_BYTES) : raftLogBytes;
+    const isTooLarge = logBytes > bytesMax;
+    const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_FRACTION * bytesMax) / logBytes;
     const byBytes = isTooLarge ? Math.min(index, lastIndex - Math.floor(fitting)) : 0;
     const target = this.#retainForFollowers(Math.max(index - window, byBytes));
     const stepMin = isTooLarge ? 0 : this.#compactStep;

@@ -7,6 +7,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
+  LONE_CATCHUP_BYTES,
   LONE_CATCHUP_ENTRIES,
   STREAMED_LOG_BYTES_MAX,
 } from '../../../server/node/limits.ts';
@@ -28,10 +29,10 @@ let fatal: string[];
 let finish: (error?: Error) => void;
 let keeper: SnapshotKeeper;
 
-function renewRaft(voters: bigint[]): void {
+function renewRaft(voters: bigint[], data = new Uint8Array(0)): void {
   const entries = Array.from(
     { length: ENTRIES },
-    (_, i): Entry => ({ type: 0, term: 1, index: i + 1, data: new Uint8Array(0) }),
+    (_, i): Entry => ({ type: 0, term: 1, index: i + 1, data }),
   );
   raft = new RawNode({ id: 1n, random: () => 0 }, new MemoryLog({ index: 0, term: 0 }, entries), {
     hardState: { ...EMPTY_HARD_STATE, term: 1, commit: ENTRIES },
@@ -175,6 +176,16 @@ describe('the log in memory', () => {
     keeper = renewed();
     keeper.afterCommit(3000, 1);
     expect(raft.firstIndex).toBe(3000 - LONE_CATCHUP_ENTRIES + 1);
+  });
+
+  it.each([
+    [[1n], 1, LONE_CATCHUP_BYTES / 10_000],
+    [[1n, 2n], 1000, 1000],
+  ])('of the voters %s keeps %i to %i large entries', (voters, least, most) => {
+    renewRaft(voters, new Uint8Array(10_000));
+    renewed().afterCommit(ENTRIES, 1);
+    expect(raft.lastIndex + 1 - raft.firstIndex).toBeGreaterThanOrEqual(least);
+    expect(raft.lastIndex + 1 - raft.firstIndex).toBeLessThanOrEqual(most);
   });
 
   it('stays while a snapshot is on its way to a member', () => {
