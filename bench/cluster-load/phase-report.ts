@@ -11,6 +11,8 @@ interface Measured {
   readonly usage: MemberUsage;
   /** Absent if the phase had no task, or its task failed. */
   readonly taskSeconds: number | undefined;
+  /** The generator shares the processors with the members. */
+  readonly generatorMsPerSecond: number;
 }
 
 export class PhaseReport {
@@ -24,6 +26,7 @@ export class PhaseReport {
   /** A phase lasts `seconds`, or until its task has ended. A failed task is a failed call. */
   async run(name: string, seconds: number, task?: () => Promise<unknown>): Promise<Phase> {
     const phase = this.#plane.meter.begin(name);
+    const before = process.cpuUsage();
     const timed = task?.().then(
       () => (performance.now() - phase.startMs) / 1000,
       () => void phase.failedCalls++,
@@ -31,7 +34,9 @@ export class PhaseReport {
     const usage = await usageDuring(this.#plane.cluster, () =>
       Promise.all([timed, sleep(1000 * seconds)]),
     );
-    this.#measured.push({ phase, usage, taskSeconds: await timed });
+    const { user, system } = process.cpuUsage(before);
+    const generatorMsPerSecond = (user + system) / (performance.now() - phase.startMs);
+    this.#measured.push({ phase, usage, taskSeconds: await timed, generatorMsPerSecond });
     return phase;
   }
 
@@ -44,7 +49,8 @@ export class PhaseReport {
   }
 }
 
-function figuresOf({ phase, usage, taskSeconds }: Measured): Record<string, number | undefined> {
+function figuresOf(measured: Measured): Record<string, number | undefined> {
+  const { phase, usage, taskSeconds, generatorMsPerSecond } = measured;
   return {
     'duration of the task, s': taskSeconds,
     'failed calls': phase.failedCalls,
@@ -60,5 +66,6 @@ function figuresOf({ phase, usage, taskSeconds }: Measured): Record<string, numb
     'event loop busy, %': usage.loopShare && 100 * usage.loopShare,
     'anonymous memory, MB': usage.anonymousBytes / 1e6,
     'resident memory, MB': usage.residentBytes / 1e6,
+    "the generator's processor time, ms/s": generatorMsPerSecond,
   };
 }
