@@ -37,6 +37,7 @@ export class Traffic {
   readonly #plane: ControlPlane;
   readonly #random: Prng = new Prng(1);
   readonly #calls: Set<Promise<void>> = new Set();
+  readonly #updatedPods: Set<number> = new Set();
   #openCount = 0;
   #isOver = false;
 
@@ -81,10 +82,7 @@ export class Traffic {
         () => nodes.count * NODE_UPDATES_PER_SECOND,
         write((server, dueMs) => server.write(nodes, random.below(nodes.count), dueMs)),
       ],
-      [
-        () => this.podsPerSecond,
-        write((server, dueMs) => server.write(pods, random.below(pods.count), dueMs)),
-      ],
+      [() => this.podsPerSecond, write((server, dueMs) => this.#updatePod(server, dueMs))],
       [
         () => this.podsPerSecond * EVENTS_PER_UPDATE,
         write((server, dueMs) => server.write(events, eventCount++ % events.count, dueMs, lease)),
@@ -96,6 +94,19 @@ export class Traffic {
       ],
       [() => LISTS_PER_SECOND, (server, dueMs) => this.#listConsistently(server, dueMs)],
     ];
+  }
+
+  /**
+   * A kubelet has one update of a Pod in flight. Concurrent ones would conflict, and an overloaded
+   * member would get repeated calls that its rate does not count.
+   */
+  async #updatePod(server: ApiServer, dueMs: number): Promise<void> {
+    const { pods } = this.#plane;
+    const updated = this.#updatedPods;
+    let number = this.#random.below(pods.count);
+    while (updated.has(number) && updated.size < pods.count) number = (number + 1) % pods.count;
+    updated.add(number);
+    await server.write(pods, number, dueMs).finally(() => updated.delete(number));
   }
 
   async #arrive(perSecond: () => number, start: Start): Promise<void> {
