@@ -18,7 +18,7 @@ export interface ApplyQueueDeps {
   readonly scheduler: Scheduler;
   readonly metrics: NodeMetrics;
   readonly slow: SlowRequests;
-  readonly watchHub: Pick<WatchHub, 'together'>;
+  readonly watchHub: Pick<WatchHub, 'together' | 'isBatchFull'>;
   /** Everything up to this index is applied. */
   readonly onApplied: (index: number) => void;
   /** Called after an apply outside the Ready loop, so that pending requests are served. */
@@ -126,6 +126,7 @@ export class ApplyQueue {
     let next = this.#entries.apply(entries, 0);
     while (next < entries.length && !this.#entries.isBusy) {
       if (this.#deps.clock.monotonicMs() - startMs >= APPLY_SLICE_MS) break;
+      if (this.#deps.watchHub.isBatchFull) break;
       next = this.#entries.apply(entries, next);
     }
     return next;

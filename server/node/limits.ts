@@ -12,11 +12,11 @@ export const APPLY_LAG_MAX = 5000;
 export const PRIORITY_APPLY_LAG_MAX = 10_000;
 
 /**
- * Entries and bytes applied between clock checks. Small entries take 5 to 10 us each, large ones
- * about 2 ms per megabyte.
+ * Entries and bytes applied between checks of the clock and of the batch's events. Small entries
+ * take 5 to 10 us each.
  */
 export const APPLY_ENTRIES_MAX = 64;
-export const APPLY_BYTES_MAX: number = 1024 * 1024;
+export const APPLY_BYTES_MAX: number = 64 * 1024;
 
 /** Apply time per turn. Log replay at startup and commands applied in steps take many turns. */
 export const APPLY_SLICE_MS = 10;

@@ -1,0 +1,84 @@
+// Goal: a burst of large writes is applied no faster than its events can leave, and no watcher can
+// stop writes. Method: a whole node over memory, with a stream that takes as much in a turn as a
+// connection does. A failure means that events starve under load, or that writes wait for a client.
+
+import { expect, it } from 'vitest';
+import { OUTPUT_HIGH_BYTES, STREAM_QUEUE_HIGH_BYTES } from '../../../server/http2/limits.ts';
+import { NodeWorld } from '../../support/node-harness.ts';
+import { request } from '../mvcc/watch-harness.ts';
+
+const PODS = 500;
+const POD = 'x'.repeat(10_000);
+
+class TurnSink {
+  eventCount = 0;
+  queuedBytes = 0;
+
+  isFull() {
+    return this.queuedBytes > OUTPUT_HIGH_BYTES + STREAM_QUEUE_HIGH_BYTES;
+  }
+
+  send({ events }) {
+    this.eventCount += events.length;
+    for (const { kv, prevKv } of events) this.queuedBytes += kv.length + (prevKv?.length ?? 0);
+  }
+}
+
+function watched() {
+  const world = new NodeWorld({ node: { maxRequestBytes: 20_000 } }).start();
+  const burst = (prefix = 'pods/') =>
+    Array.from({ length: PODS }, (_, i) => world.put(`${prefix}${i}`, POD));
+  burst();
+  world.time.settle();
+  const sink = new TurnSink();
+  const stream = world.store.watchHub.open(sink);
+  stream.create(request('pods/', { end: 'pods0', prevKv: true }));
+  /** The writes that each turn has applied, without the turns that applied none. */
+  const run = (outcomes, afterTurn = () => {}) => {
+    const counts = [];
+    for (let turn = 0; outcomes.some(({ length }) => length === 0); turn++) {
+      expect(turn).toBeLessThan(PODS);
+      const { revision } = world.store;
+      world.time.turn();
+      if (world.store.revision > revision) counts.push(world.store.revision - revision);
+      afterTurn();
+    }
+    return counts;
+  };
+  const drain = () => {
+    sink.queuedBytes = 0;
+    stream.drained();
+  };
+  return { world, sink, burst, run, drain };
+}
+
+it('never sets aside a watcher that takes its events in each turn', () => {
+  const { world, sink, burst, run, drain } = watched();
+  run(burst(), () => {
+    expect(world.store.stats.slowWatchers).toBe(0);
+    drain();
+  });
+  expect(sink.eventCount).toBe(PODS);
+});
+
+it('does not outrun a watcher that is behind, and does not wait for it', () => {
+  const { world, sink, burst, run, drain } = watched();
+  sink.queuedBytes = Infinity;
+  const counts = run(burst());
+  expect([sink.eventCount, world.store.stats.slowWatchers]).toEqual([0, 1]);
+  expect(Math.max(...counts)).toBeLessThan(30);
+  expect(Math.min(...counts.slice(0, -1))).toBeGreaterThan(15);
+  for (let turn = 0; turn < PODS && sink.eventCount < PODS; turn++) {
+    drain();
+    world.store.watchHub.step();
+  }
+  expect(sink.eventCount).toBe(PODS);
+});
+
+it('applies writes that nobody watches at once, also beside a slow watcher', () => {
+  const { sink, burst, run } = watched();
+  expect(run(burst('other/'))).toEqual([PODS]);
+  sink.queuedBytes = Infinity;
+  run(burst());
+  expect(run(burst('other/'))).toEqual([PODS]);
+});
