@@ -119,7 +119,13 @@ export const WATCH_SLICE_WATCHERS = 1024;
 /** Events times watchers that one catch-up slice aims at: about 5 ms of handing out responses. */
 export const WATCH_SLICE_DELIVERIES = 20_000;
 
-/** Waiting watchers that a catch-up slice examines to find those near its leader's revision. */
+/**
+ * Full catch-up slices after which watchers further behind have their turns. The streak then has
+ * most of the time, and they wait less than 0.1 s.
+ */
+export const WATCH_STREAK_SLICES = 16;
+
+/** Waiting watchers that a catch-up slice examines to find those near its first revision. */
 export const WATCH_SLICE_CANDIDATES = 8192;
 
 /**

@@ -1,17 +1,17 @@
-// Brings unsynced watchers up to date in slices. Each slice picks the next watcher as its leader,
-// adds those at nearby revisions, and reads the records once for all of them. Distant watchers take
-// turns, so one that starts a million revisions back does not delay the others. etcd:
+// Brings unsynced watchers up to date in slices. Each slice reads records once for the watchers at
+// nearby revisions, which catch-up-turns.ts chooses. The first of them are its members, and get
+// their events. Any others ride along: they advance if no record concerns them. etcd:
 // watchable_store.go syncWatchers reads from the oldest of 512 watchers to the end in one go.
 
 import { must } from '../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { isFullScan } from '../../lib/base/backend.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
+import { CatchUpTurns } from './catch-up-turns.ts';
 import { EventBatch, eventsFrom, type WatchSource, wantsPrevious } from './event-batch.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {
   STREAMED_EVENT_BYTES,
-  WATCH_SLICE_CANDIDATES,
   WATCH_SLICE_DELIVERIES,
   WATCH_SLICE_FRACTION,
   WATCH_SLICE_RECORDS,
@@ -40,9 +40,7 @@ export class WatchCatchUp {
   readonly #reader: KeyValueReader = new KeyValueReader();
   /** Watchers whose sinks have room, in no order. */
   readonly #ready: Watcher[] = [];
-  /** Position of the next leader in the list. */
-  #turn = 0;
-  #slice = 0;
+  readonly #turns: CatchUpTurns = new CatchUpTurns();
   #round = 0;
   /** Read slice by slice, while all others wait. */
   #long: LongRevision | undefined = undefined;
@@ -51,6 +49,10 @@ export class WatchCatchUp {
   readonly #matched: RangePlace[] = [];
   /** The sub revision of each record in the batch. */
   readonly #subs: number[] = [];
+  /** Events times members in this slice. */
+  #deliveries = 0;
+  /** The places that the records of this slice concern, if it has riders. */
+  #concerned: Set<unknown> | undefined = undefined;
 
   constructor(source: WatchSource, host: CatchUpHost, seed: number) {
     this.#group = new WatcherGroup(seed);
@@ -112,41 +114,21 @@ export class WatchCatchUp {
       this.#readLong(this.#long);
       return true;
     }
-    const members = this.#gather();
-    if (members.length > 0) this.#serve(members);
+    const behind = this.#gather();
+    if (behind.length > 0)
+      this.#serve(this.#turns.choose(behind, this.#source.revision, this.#ready.length));
     return this.hasWork;
   }
 
-  /** Picks the next leader and nearby watchers, and handles those that need no records. */
+  /** Returns the candidates that need records, and handles the others. */
   #gather(): Watcher[] {
-    const members: Watcher[] = [];
-    const candidates = Math.min(this.#ready.length, WATCH_SLICE_CANDIDATES);
-    let at = this.#turn;
-    let from = 0;
-    this.#slice++;
-    for (let looked = 0; looked < candidates && this.#ready.length > 0; looked++) {
-      if (at >= this.#ready.length) at = 0;
-      const watcher = this.#ready[at] as Watcher;
-      // Seen before: another watcher left the list, and this one took its position.
-      if (watcher.slice === this.#slice) {
-        at++;
-        continue;
-      }
-      watcher.slice = this.#slice;
-      if (this.#settle(watcher)) continue;
-      if (this.#sendMeasured(watcher)) break;
-      at++;
-      if (members.length === 0) {
-        from = watcher.minRevision;
-        this.#turn = at;
-      } else {
-        const ahead = watcher.minRevision - from;
-        if (ahead < 0 || ahead > WATCH_SLICE_RECORDS) continue;
-      }
-      members.push(watcher);
-      if (members.length === WATCH_SLICE_WATCHERS) break;
+    const behind: Watcher[] = [];
+    for (const watcher of this.#turns.candidates(this.#ready)) {
+      if (!isReady(watcher) || this.#settle(watcher)) continue;
+      if (this.#measured.size > 0 && this.#sendMeasured(watcher)) break;
+      behind.push(watcher);
     }
-    return members;
+    return behind;
   }
 
   /** Handles a ready watcher that needs no records now. */
@@ -190,10 +172,15 @@ export class WatchCatchUp {
   #serve(members: Watcher[]): void {
     const leader = members[0] as Watcher;
     const from = leader.minRevision;
+    const riders = members.splice(WATCH_SLICE_WATCHERS);
+    const concerned = riders.length > 0 ? new Set() : undefined;
     const limit = this.#recordLimit(members.length);
     const { records, hasMore } = this.#read(from, limit);
     const places = this.#sort(members);
-    const isCut = this.#collect(records, places) || hasMore;
+    this.#deliveries = 0;
+    this.#concerned = concerned;
+    const isCut = this.#collect(records, 0, places) || (hasMore && this.#extend(records, places));
+    this.#concerned = undefined;
     const upTo = isCut ? this.#lastComplete(records) : this.#source.revision;
     if (records[0]?.main === upTo + 1) {
       this.#long = new LongRevision(this.#source, upTo + 1, places, this.#host.fragmentBytes);
@@ -207,6 +194,31 @@ export class WatchCatchUp {
     }
     for (const [place, watchers] of places) this.#deliver(place, watchers, upTo);
     this.#batch.clear();
+    if (this.#deliveries > WATCH_SLICE_DELIVERIES / 2) this.#turns.noteFull(upTo + 1);
+    for (const rider of riders) {
+      if (isDue(rider, upTo) && concerned?.has(rider.place) === false) rider.minRevision = upTo + 1;
+    }
+  }
+
+  /**
+   * The first read assumed that each record concerns every member. Reads as many more as the slice
+   * has room for at the rate that was found. Returns true if further records may follow.
+   */
+  #extend(records: RevisionRecord[], places: ReadonlyMap<RangePlace, Watcher[]>): boolean {
+    const { backend, revision } = this.#source;
+    const count = records.length;
+    const sizeBytes = records.reduce((sum, { value }) => sum + value.length, 0);
+    const fullness = Math.max(
+      count / WATCH_SLICE_RECORDS,
+      sizeBytes / STORE_READ_BYTES,
+      this.#deliveries / WATCH_SLICE_DELIVERIES,
+    );
+    if (fullness > 1 / 2) return true;
+    const limit = Math.floor(count / fullness) - count;
+    const { main, sub } = records[count - 1] as RevisionRecord;
+    const next = backend.scanRevisions(main, sub + 1, revision, limit);
+    records.push(...next);
+    return this.#collect(records, count, places) || isFullScan(next, limit);
   }
 
   /** Continues reading a long revision, and sends the events at its end. */
@@ -218,7 +230,7 @@ export class WatchCatchUp {
     }
     const limit = this.#recordLimit(lists.size);
     const records = this.#source.backend.scanRevisions(main, long.nextSub, main, limit);
-    const isCut = this.#collect(records, members) || isFullScan(records, limit);
+    const isCut = this.#collect(records, 0, members) || isFullScan(records, limit);
     long.take(this.#batch, this.#subs, this.#host.prepare);
     if (isCut) {
       long.nextSub = nextSubOf(records);
@@ -277,25 +289,32 @@ export class WatchCatchUp {
   }
 
   /**
-   * Adds records to the matching places. If previous values fill the slice, truncates `records` and
-   * returns true.
+   * Adds the records from `first` on to the matching places. If previous values or deliveries fill
+   * the slice, truncates `records` and returns true.
    */
-  #collect(records: RevisionRecord[], members: ReadonlyMap<RangePlace, Watcher[]>): boolean {
-    this.#subs.length = 0;
-    for (let i = 0; i < records.length; i++) {
+  #collect(
+    records: RevisionRecord[],
+    first: number,
+    members: ReadonlyMap<RangePlace, Watcher[]>,
+  ): boolean {
+    if (first === 0) this.#subs.length = 0;
+    for (let i = first; i < records.length; i++) {
       const { main, sub, tombstone, value } = records[i] as RevisionRecord;
       this.#group.match(storedKey(value, this.#reader), this.#matched);
       let item = -1;
       for (let place = this.#matched.pop(); place !== undefined; place = this.#matched.pop()) {
+        this.#concerned?.add(place);
         const watchers = place.round === this.#round ? members.get(place) : undefined;
         if (watchers === undefined) continue;
         if (item < 0) item = this.#batch.add(main, tombstone, value);
         this.#subs[item] = sub;
         place.items.push(item);
+        this.#deliveries += watchers.length;
         if (watchers.some(({ flags }) => wantsPrevious(flags, tombstone)))
           this.#batch.event(item, true);
       }
-      if (this.#batch.previousBytes >= STORE_READ_BYTES) {
+      const isBusy = first > 0 && this.#deliveries >= WATCH_SLICE_DELIVERIES;
+      if (isBusy || this.#batch.previousBytes >= STORE_READ_BYTES) {
         records.length = i + 1;
         return true;
       }

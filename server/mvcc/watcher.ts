@@ -68,9 +68,8 @@ export class Watcher {
   /** Where the watcher is in its group, and at which position. */
   place: WatcherPlace | undefined = undefined;
   position = 0;
-  /** Position in the list of ready watchers, and the last slice that looked at the watcher. */
+  /** Position in the list of ready watchers. */
   readyPosition = 0;
-  slice = 0;
 
   constructor(owner: WatcherOwner, id: bigint, request: WatchCreateRequest, minRevision: number) {
     this.id = id;
