@@ -111,8 +111,8 @@ export const STREAMED_EVENT_RECORDS = 64;
 export const STREAMED_EVENT_BYTES: number = 256 * 1024;
 
 /**
- * Watchers that one catch-up slice serves at most. etcd: maxWatchersPerSync, 512, for all records
- * at once.
+ * Watchers that get events from one catch-up slice at most. etcd: maxWatchersPerSync, 512, for all
+ * records at once.
  */
 export const WATCH_SLICE_WATCHERS = 1024;
 
@@ -154,6 +154,9 @@ export const LONG_WATCHED_BYTES_MAX: number = 8 << 20;
  * costs 0.1 us.
  */
 export const NOTIFIED_PAIRS_MAX = 200_000;
+
+/** Blocks of a key's history that a lookup follows before it searches: 1,000 versions. */
+export const HISTORY_WALK_BLOCKS = 8;
 
 /** Bits of the key hash's directory: more than the keys that fit into memory need. */
 export const HASH_DEPTH_MAX = 20;

@@ -7,11 +7,12 @@
 // replaced by one twice as large; a full block of 128 cells stays and a new small one is put in
 // front of it:
 //   history: [B1 | 300 v1, 301 v2] -> B1: [none | 127 records]
-// A lookup follows the chain by each block's first record, then searches one block: at worst about
-// 800 steps for 100,000 retained revisions. Compaction truncates the chain at the block that holds
-// the compact revision.
+// A lookup follows the chain by each block's first record, then searches one block. One that goes
+// far back lists the chain's full blocks, and from then on such lookups search that list.
+// Compaction truncates the chain at the block that holds the compact revision.
 
 import { assert } from '../../lib/base/assert.ts';
+import { HISTORY_WALK_BLOCKS } from './limits.ts';
 import { NumberTable } from './number-table.ts';
 
 const PAGE_CLASS = 7;
@@ -34,6 +35,8 @@ export class RevisionHistory {
   readonly #cells: NumberTable = new NumberTable(COLUMNS);
   /** Free blocks by size class, linked through the header's older-block column. */
   readonly #free: Uint32Array = new Uint32Array(PAGE_CLASS + 1);
+  /** The blocks behind the head of a long chain, oldest first, by the newest of them. */
+  readonly #lists: Map<number, number[]> = new Map();
   #topCell = PAGE_CELLS;
   #recordCount = 0;
 
@@ -66,7 +69,9 @@ export class RevisionHistory {
   find(head: number, revision: number): boolean {
     const cells = this.#cells;
     let block = head;
-    while (block !== 0 && this.#firstMain(block) > revision) block = cells.get(block, OLDER);
+    for (let steps = 0; block !== 0 && this.#firstMain(block) > revision; steps++) {
+      block = steps < HISTORY_WALK_BLOCKS ? cells.get(block, OLDER) : this.#search(head, revision);
+    }
     if (block === 0) return false;
     const cell = this.#lastAtOrBelow(block, revision);
     this.foundMain = cells.get(cell, MAIN);
@@ -84,6 +89,7 @@ export class RevisionHistory {
     const cells = this.#cells;
     let block = head;
     let newer = 0;
+    this.#dropList(head);
     while (block !== 0 && this.#firstMain(block) > revision) {
       newer = block;
       block = cells.get(block, OLDER);
@@ -105,6 +111,7 @@ export class RevisionHistory {
   free(head: number): void {
     const cells = this.#cells;
     let block = head;
+    this.#dropList(head);
     while (block !== 0) {
       const older = cells.get(block, OLDER);
       this.#recordCount -= cells.get(block, END) - cells.get(block, START);
@@ -133,6 +140,35 @@ export class RevisionHistory {
       }
     }
     return true;
+  }
+
+  /** The newest block behind `head` that begins at or below `revision`; 0 for none. */
+  #search(head: number, revision: number): number {
+    const newest = this.#cells.get(head, OLDER);
+    let blocks = this.#lists.get(newest);
+    if (blocks === undefined) {
+      blocks = [];
+      for (let block = newest; block !== 0; block = this.#cells.get(block, OLDER))
+        blocks.push(block);
+      this.#lists.set(newest, blocks.reverse());
+    }
+    let low = 0;
+    let high = blocks.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#firstMain(blocks[middle] as number) <= revision) low = middle + 1;
+      else high = middle;
+    }
+    return low === 0 ? 0 : (blocks[low - 1] as number);
+  }
+
+  /** Removes the list of a chain's blocks and returns it, if there is one. */
+  #dropList(head: number): number[] | undefined {
+    if (head === 0 || this.#lists.size === 0) return undefined;
+    const newest = this.#cells.get(head, OLDER);
+    const blocks = this.#lists.get(newest);
+    this.#lists.delete(newest);
+    return blocks;
   }
 
   #firstMain(block: number): number {
@@ -164,7 +200,12 @@ export class RevisionHistory {
       this.#copyRecords(head, head);
       return head;
     }
-    if (sizeClass === PAGE_CLASS) return this.#newBlock(2, head);
+    if (sizeClass === PAGE_CLASS) {
+      const blocks = this.#dropList(head);
+      blocks?.push(head);
+      if (blocks !== undefined) this.#lists.set(head, blocks);
+      return this.#newBlock(2, head);
+    }
     const grown = this.#newBlock(sizeClass + 1, cells.get(head, OLDER));
     this.#copyRecords(head, grown);
     this.#freeBlock(head);
