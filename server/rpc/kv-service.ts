@@ -305,7 +305,8 @@ function range(deps: KvServiceDeps, call: UnaryCall): void {
 
 function txn(deps: KvServiceDeps, call: UnaryCall): void {
   try {
-    if (hasMoreOps(call.message, Math.max(deps.txnOpsMax, TXN_OPS_IN_ALL_MAX))) {
+    // etcd: the flag limits the comparisons and each branch, not their sum (v3rpc/key.go).
+    if (hasMoreOps(call.message, Math.max(3 * deps.txnOpsMax, TXN_OPS_IN_ALL_MAX))) {
       failWith(call, 'tooManyOps');
       return;
     }

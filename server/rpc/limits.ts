@@ -27,8 +27,9 @@ export const RESPONSE_BYTES_AT_ONCE: number = 4 * 1024 * 1024;
 export const EVENTS_PER_PIECE = 2000;
 
 /**
- * Total operations and comparisons in a transaction, including nested ones, unless --max-txn-ops is
- * higher. etcd's per-level limit admits a hundred thousand, which take seconds just to validate.
+ * Total operations and comparisons in a transaction, including nested ones, unless three times
+ * --max-txn-ops is higher. etcd's per-level limit admits a hundred thousand, which take seconds
+ * just to validate.
  */
 export const TXN_OPS_IN_ALL_MAX = 10_000;
 

@@ -349,6 +349,20 @@ describe('txn', () => {
     expect(refusedTxn(request)).toBe(text);
   });
 
+  it('applies a high limit to each list, and leaves nested ones the rest', () => {
+    world = new RpcWorld({ txnOpsMax: 4000, node: { maxRequestBytes: 1 << 20 } });
+    world.start();
+    const compare = Array(4000).fill(compareOf('a', {}));
+    const full = { compare, success: many(4000), failure: many(4000) };
+    expect(txn(full).responses).toHaveLength(4000);
+    expect(refusedTxn({ ...full, failure: many(4001) })).toBe(tooMany);
+    const nested = (count: number): Partial<TxnRequest> => ({
+      success: [txnOp({ compare: compare.slice(1), success: many(count), failure: many(3999) })],
+    });
+    expect(txn(nested(3999)).responses).toHaveLength(1);
+    expect(refusedTxn(nested(4000))).toBe(tooMany);
+  });
+
   it.each<[string, RequestOp[]]>([
     ['a key put twice', [putOp('a'), putOp('a')]],
     ['a key put and deleted', [putOp('a'), deleteOp('a')]],
