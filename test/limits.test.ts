@@ -7,8 +7,8 @@ const PRODUCT = /^(?:lib|client|server|operator|ctl|console)\//;
 
 /** Numbers that are no choice of ours, though they have the names of limits. */
 const FIXED_NUMBERS: ReadonlySet<string> = new Set([
-  // Ends of types and ranges: a TCP port, a socket's path, Go's duration, an unsigned integer.
-  ...['PORT_MAX', 'PATH_BYTES_MAX', 'DURATION_NS_MAX', 'UNITS_MAX'],
+  // Ends of types and ranges: a TCP port, a socket's path, Go's duration.
+  ...['PORT_MAX', 'PATH_BYTES_MAX', 'DURATION_NS_MAX'],
   // HTTP/2's and RocksDB's own.
   ...['DEFAULT_PAYLOAD_BYTES_MAX', 'DEFAULT_WINDOW_BYTES', 'WINDOW_BYTES_MAX'],
   ...['STREAM_ID_MAX', 'PAYLOAD_BYTES_LEGAL_MAX', 'BLOCK_BYTES'],

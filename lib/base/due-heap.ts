@@ -4,12 +4,12 @@
 /** An item can be in one heap at a time. While it is, only the heap writes these fields. */
 export interface DueItem {
   dueMs: number;
-  /** -1 while the item is not in a heap. */
+  /** Starts at -1. It says nothing once the item has left the heap; ask `has`. */
   heapIndex: number;
 }
 
 export class DueHeap<T extends DueItem> {
-  readonly #items: T[] = [];
+  #items: T[] = [];
 
   get size(): number {
     return this.#items.length;
@@ -20,9 +20,13 @@ export class DueHeap<T extends DueItem> {
     return this.#items[0];
   }
 
+  has(item: T): boolean {
+    return item.heapIndex >= 0 && this.#items[item.heapIndex] === item;
+  }
+
   /** Inserts or reschedules the item. */
   schedule(item: T, dueMs: number): void {
-    if (item.heapIndex < 0) {
+    if (!this.has(item)) {
       item.dueMs = dueMs;
       item.heapIndex = this.#items.length;
       this.#items.push(item);
@@ -37,8 +41,8 @@ export class DueHeap<T extends DueItem> {
 
   /** Does nothing if the item is not in the heap. */
   remove(item: T): void {
+    if (!this.has(item)) return;
     const index = item.heapIndex;
-    if (index < 0) return;
     item.heapIndex = -1;
     const last = this.#items.pop() as T;
     if (last === item) return;
@@ -49,8 +53,7 @@ export class DueHeap<T extends DueItem> {
   }
 
   clear(): void {
-    for (const item of this.#items) item.heapIndex = -1;
-    this.#items.length = 0;
+    this.#items = [];
   }
 
   #up(from: number): void {

@@ -18,7 +18,7 @@ export interface Lease extends DueItem {
   readonly ttlSeconds: number;
   /** The remaining TTL at the last checkpoint, or 0 if there was none since the last renewal. */
   remainingTtlSeconds: number;
-  /** FOREVER on followers, NOT_STARTED on a leader until the time is known. */
+  /** NOT_STARTED on a leader until the time is known. A time is valid only during a countdown. */
   expiryMs: number;
   /** First of the attached keys, see KeyTable; -1 when there is none. */
   firstItem: number;
@@ -95,9 +95,9 @@ export class LeaseTable {
     this.#size = 0;
   }
 
-  /** Iterates over all leases in arbitrary order. */
-  *[Symbol.iterator](): Iterator<Lease> {
-    for (const shard of this.#shards) yield* shard.values();
+  /** All leases in parts, in arbitrary order. V8 copies a million in a few milliseconds. */
+  copy(): Lease[][] {
+    return this.#shards.map((shard) => [...shard.values()]);
   }
 
   #shardOf(id: bigint): Map<bigint, Lease> {

@@ -2,7 +2,8 @@
 // only the leader counts down. There is no clock here: callers pass in monotonic time.
 //
 // No time is available during apply, so a lease granted on the leader waits in `#fresh` until the
-// next call that passes the time, at the latest at the end of the turn.
+// next call that passes the time, at the latest at the end of the turn. A new leader starts the
+// countdowns in steps. Until its step comes, a lease cannot expire, and a renewal starts it early.
 // etcd: server/lease/lessor.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
@@ -95,6 +96,10 @@ export class Lessor {
   /** Granted on this leader since the time was last known. */
   #fresh: Lease[] = [];
   #primary = false;
+  /** The rest of a promotion, the time that it adds to each lease, and the time of its step. */
+  #promotion: Iterator<undefined, void> | undefined = undefined;
+  #extendMs = 0;
+  #stepMs = 0;
 
   constructor(backend: Backend, options: LessorOptions) {
     this.#backend = backend;
@@ -268,30 +273,37 @@ export class Lessor {
 
   // ---- local: the leader's countdown
 
-  /** Starts the countdowns. Each lease gets its full or checkpointed TTL, plus `extendMs`. */
+  /**
+   * Begins to start the countdowns; `continuePromotion` does the rest. Each lease gets its full or
+   * checkpointed TTL, plus `extendMs`.
+   */
   promote(extendMs: number, nowMs: number): void {
+    this.demote();
     this.#primary = true;
-    this.#fresh = [];
-    this.#checkpoints.clear();
-    const leases: Lease[] = [];
-    for (const lease of this.#leases) {
-      this.#start(lease, extendMs, nowMs);
-      leases.push(lease);
-    }
-    for (const [lease, delayMs] of spreadExpiries(leases, nowMs)) {
-      this.#start(lease, extendMs + delayMs, nowMs);
-    }
-    if (!this.#options.checkpoints) return;
-    for (const lease of leases) this.#scheduleCheckpoint(lease, nowMs);
+    this.#extendMs = extendMs;
+    this.#promotion = spreadExpiries(this.#leases.copy(), (lease, leftMs) => {
+      if (this.#leases.get(lease.id) !== lease) return;
+      if (!this.#expiries.has(lease)) this.#start(lease, this.#stepMs + leftMs + extendMs);
+      if (this.#options.checkpoints) this.#scheduleCheckpoint(lease, this.#stepMs);
+    });
+    this.continuePromotion(nowMs);
+  }
+
+  /** One step of starting the countdowns; true when there is more to do. */
+  continuePromotion(nowMs: number): boolean {
+    this.#stepMs = nowMs;
+    if (this.#promotion?.next().done === true) this.#promotion = undefined;
+    return this.#promotion !== undefined;
   }
 
   /** Stops counting down: nothing expires here until the next promotion. */
   demote(): void {
     this.#primary = false;
+    this.#promotion = undefined;
+    for (const lease of this.#fresh) lease.expiryMs = FOREVER;
     this.#fresh = [];
     this.#expiries.clear();
     this.#checkpoints.clear();
-    for (const lease of this.#leases) lease.expiryMs = FOREVER;
   }
 
   /**
@@ -300,9 +312,9 @@ export class Lessor {
    */
   prolong(id: bigint, nowMs: number, cutoffMs: number): void {
     const lease = this.#leases.get(id);
-    if (lease === undefined) return;
-    const { expiryMs } = lease;
-    if (expiryMs > cutoffMs && expiryMs < nowMs + lifeMs(lease)) this.#start(lease, 0, nowMs);
+    if (lease === undefined || !this.#expiries.has(lease)) return;
+    const endMs = nowMs + lifeMs(lease);
+    if (lease.expiryMs > cutoffMs && lease.expiryMs < endMs) this.#start(lease, endMs);
   }
 
   /** Starts the countdown over. */
@@ -311,11 +323,11 @@ export class Lessor {
     this.startFresh(nowMs);
     const lease = this.#leases.get(id);
     if (lease === undefined) return { kind: 'notFound' };
-    if (lease.expiryMs <= cutoffMs) return { kind: 'expired' };
+    if (this.#hasEnded(lease, cutoffMs)) return { kind: 'expired' };
     if (this.#options.checkpoints && lease.remainingTtlSeconds > 0) {
       return { kind: 'checkpointed' };
     }
-    this.#start(lease, 0, nowMs);
+    this.#start(lease, nowMs + lifeMs(lease));
     this.#options.metrics?.renewed.inc();
     return { kind: 'renewed', ttlSeconds: lease.ttlSeconds };
   }
@@ -329,19 +341,20 @@ export class Lessor {
     // etcd: counts from the grant and rounds down, so it never reports the whole TTL.
     const elapsedMs = Number.isNaN(lease.expiryMs) ? 1 : 0;
     this.startFresh(nowMs);
-    const leftSeconds = Math.trunc((lease.expiryMs - nowMs - elapsedMs) / 1000);
+    const expiryMs = this.#expiryOf(lease, nowMs);
+    const leftSeconds = Math.trunc((expiryMs - nowMs - elapsedMs) / 1000);
     // Clients take a negative time for the end of the lease.
-    const ttlSeconds = lease.expiryMs > cutoffMs ? Math.max(0, leftSeconds) : leftSeconds;
+    const ttlSeconds = expiryMs > cutoffMs ? Math.max(0, leftSeconds) : leftSeconds;
     return { ttlSeconds, grantedTtlSeconds: lease.ttlSeconds };
   }
 
   /** All leases in no order, with the times at which they end; zeros where those are not known. */
   list(nowMs: number): { readonly ids: readonly bigint[]; readonly expiriesMs: Float64Array } {
     this.startFresh(nowMs);
-    const leases = [...this.#leases];
+    const leases = this.#leases.copy().flat();
     const expiriesMs = new Float64Array(leases.length);
     const ids = leases.map((lease, i) => {
-      if (this.#primary) expiriesMs[i] = lease.expiryMs;
+      if (this.#primary) expiriesMs[i] = this.#expiryOf(lease, nowMs);
       return lease.id;
     });
     return { ids, expiriesMs };
@@ -371,8 +384,7 @@ export class Lessor {
   /** Whether any lease has expired but is not yet revoked. Scans all leases. */
   hasExpired(nowMs: number): boolean {
     this.startFresh(nowMs);
-    for (const lease of this.#leases) if (lease.expiryMs <= nowMs) return true;
-    return false;
+    return this.#leases.copy().some((part) => part.some((lease) => this.#hasEnded(lease, nowMs)));
   }
 
   /** Returns up to `limit` due checkpoints for the caller to propose. */
@@ -406,15 +418,26 @@ export class Lessor {
     if (this.#fresh.length === 0) return;
     for (const lease of this.#fresh) {
       if (this.#leases.get(lease.id) !== lease) continue;
-      if (Number.isNaN(lease.expiryMs)) this.#start(lease, 0, nowMs);
-      if (this.#options.checkpoints) this.#scheduleCheckpoint(lease, nowMs);
+      if (Number.isNaN(lease.expiryMs)) this.#start(lease, nowMs + lifeMs(lease));
+      if (this.#options.checkpoints && this.#expiries.has(lease))
+        this.#scheduleCheckpoint(lease, nowMs);
     }
     this.#fresh = [];
   }
 
-  #start(lease: Lease, extendMs: number, nowMs: number): void {
-    lease.expiryMs = nowMs + lifeMs(lease) + extendMs;
-    this.#expiries.schedule(lease, lease.expiryMs);
+  #start(lease: Lease, expiryMs: number): void {
+    lease.expiryMs = expiryMs;
+    this.#expiries.schedule(lease, expiryMs);
+  }
+
+  #hasEnded(lease: Lease, cutoffMs: number): boolean {
+    return this.#expiries.has(lease) && lease.expiryMs <= cutoffMs;
+  }
+
+  /** For a lease that the promotion has yet to start, the earliest time at which it can end. */
+  #expiryOf(lease: Lease, nowMs: number): number {
+    if (this.#expiries.has(lease)) return lease.expiryMs;
+    return this.#primary ? nowMs + lifeMs(lease) + this.#extendMs : FOREVER;
   }
 
   #scheduleCheckpoint(lease: Lease, nowMs: number): void {

@@ -36,8 +36,8 @@ export const KEY_SHARDS = 256;
  */
 export const KEYS_PER_SHARD_MAX: number = 1 << 22;
 
-/** Unit in which expiries are sorted: finer than the countdown's own steps. */
-export const SPREAD_UNIT_MS = 250;
+/** Leases that are visited in one step of a promotion or a listing: a millisecond or two. */
+export const LEASE_STEP_COUNT = 2000;
 
 /** Keys of a lease that are visited in one step: about half a millisecond. */
 export const WALK_STEP_KEYS = 1000;

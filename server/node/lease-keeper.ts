@@ -5,6 +5,7 @@ import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import type { LeaseCheckpoint, Lessor } from '../lease/lessor.ts';
 import type { LeaseTime } from './lease-clock.ts';
 import {
+  BACKGROUND_SLICE_MS,
   LEASE_CHECKPOINTS_PER_ENTRY,
   LEASE_EXPIRY_INTERVAL_MS,
   LEASES_REVOKED_PER_PASS,
@@ -50,9 +51,22 @@ export class LeaseKeeper {
     this.#lost = [];
     this.#lessor.promote(this.#extendMs, this.#clock.monotonicMs());
     this.#cancel ??= this.#scheduler.every(LEASE_EXPIRY_INTERVAL_MS, () => {
-      this.expire();
+      this.#expire();
       this.#checkpoint();
     });
+    this.#continuePromotion();
+  }
+
+  #continuePromotion(): void {
+    if (this.#cancel === undefined) return;
+    const clock = this.#clock;
+    const startMs = clock.monotonicMs();
+    for (let nowMs = startMs; this.#lessor.continuePromotion(nowMs); ) {
+      nowMs = clock.monotonicMs();
+      if (nowMs - startMs < BACKGROUND_SLICE_MS) continue;
+      this.#scheduler.soon(() => this.#continuePromotion());
+      return;
+    }
   }
 
   demote(): void {
@@ -70,7 +84,13 @@ export class LeaseKeeper {
     if (this.#lessor.hasFresh) this.#lessor.startFresh(this.#clock.monotonicMs());
   }
 
+  /** An extra pass, for a test that moves the clock. It first starts all countdowns. */
   expire(): void {
+    while (this.#lessor.continuePromotion(this.#clock.monotonicMs()));
+    this.#expire();
+  }
+
+  #expire(): void {
     const clock = this.#clock;
     const expired = this.#lessor.expired(
       clock.monotonicMs(),

@@ -117,7 +117,7 @@ export class Tree {
 
   /** False once it or a directory above it was removed. */
   isExpiring(node: TreeNode): boolean {
-    return node.heapIndex >= 0;
+    return this.#expiring.has(node);
   }
 
   #schedule(node: TreeNode): void {

@@ -6,7 +6,7 @@ import { DueHeap, type DueItem } from '../../../lib/base/due-heap.ts';
 
 const step = fc.oneof(
   fc.record({ kind: fc.constant('schedule' as const), item: fc.nat(20), dueMs: fc.nat(50) }),
-  fc.record({ kind: fc.constant('remove' as const), item: fc.nat(20), dueMs: fc.constant(0) }),
+  fc.record({ kind: fc.constant('remove' as const), item: fc.nat(20), dueMs: fc.nat(50) }),
 );
 
 it('agrees with a list', () => {
@@ -20,17 +20,22 @@ it('agrees with a list', () => {
         if (kind === 'schedule') {
           heap.schedule(item, dueMs);
           inside.add(item);
+        } else if (dueMs === 25) {
+          // Now and then a removal takes all items.
+          heap.clear();
+          inside.clear();
         } else {
           heap.remove(item);
           inside.delete(item);
         }
         expect(heap.size).toBe(inside.size);
+        expect(items.filter((one) => heap.has(one) !== inside.has(one))).toEqual([]);
         const soonest = Math.min(...[...inside].map((one) => one.dueMs));
         if (inside.size > 0) expect(heap.peek()?.dueMs).toBe(soonest);
         else expect(heap.peek()).toBeUndefined();
       }
       heap.clear();
-      expect(items.every((item) => item.heapIndex === -1)).toBe(true);
+      expect(items.some((item) => heap.has(item))).toBe(false);
     }),
   );
 });

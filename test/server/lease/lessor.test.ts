@@ -24,6 +24,11 @@ function leader(): Lessor {
   return it;
 }
 
+function promote(leases: Lessor): void {
+  leases.promote(0, NOW);
+  while (leases.continuePromotion(NOW));
+}
+
 function codeOf(act: () => unknown): string {
   try {
     act();
@@ -238,7 +243,7 @@ describe('a new leader', () => {
   it('spreads expiries that would come faster than they can be revoked', () => {
     const leases = lessor();
     for (let id = 1n; id <= 3000n; id++) leases.grant(id, 10);
-    leases.promote(0, NOW);
+    promote(leases);
     const perSecond: number[] = [];
     for (let second = 0; second < 20; second++) {
       let expired = 0;
@@ -256,10 +261,45 @@ describe('a new leader', () => {
     expect(leases.count).toBe(0);
   });
 
+  it('lets no lease end earlier for what happens between its steps', () => {
+    const [atOnce, inSteps] = [lessor(), lessor()];
+    for (const leases of [atOnce, inSteps])
+      for (let id = 1n; id <= 9000n; id++) leases.grant(id, 10 + Number(id % 7n));
+    promote(atOnce);
+    inSteps.promote(0, NOW);
+    // Long after its TTL, a lease whose countdown has not started is still alive.
+    const laterMs = NOW + 60_000;
+    expect(inSteps.expired(laterMs)).toEqual([]);
+    expect(inSteps.timeToLive(7n, laterMs)?.ttlSeconds).toBe(10);
+    expect(inSteps.renew(7n, laterMs).kind).toBe('renewed');
+    for (let id = 100n; id < 2000n; id++) inSteps.revoke(id);
+    inSteps.grant(100n, 500);
+    while (inSteps.continuePromotion(NOW));
+    const [expected, actual] = [atOnce, inSteps].map((leases) => {
+      const { ids, expiriesMs } = leases.list(NOW);
+      return new Map(ids.map((id, i) => [id, expiriesMs[i]]));
+    });
+    for (let id = 100n; id < 2000n; id++) expected.delete(id);
+    expect(actual).toEqual(expected.set(7n, laterMs + 10_000).set(100n, NOW + 500_000));
+    expect(inSteps.expired(NOW + 1e6, 1e6)).toHaveLength(inSteps.count);
+  });
+
+  it('forgets the countdowns and the unfinished promotion of an earlier term', () => {
+    const leases = lessor();
+    for (let id = 1n; id <= 3000n; id++) leases.grant(id, 10);
+    promote(leases);
+    leases.promote(0, NOW + 60_000);
+    expect(leases.hasExpired(NOW + 60_000)).toBe(false);
+    expect(leases.renew(1n, NOW + 60_000).kind).toBe('renewed');
+    leases.demote();
+    expect(leases.continuePromotion(NOW + 60_000)).toBe(false);
+    expect(leases.hasExpired(NOW + 1e6)).toBe(false);
+  });
+
   it('leaves expiries alone that are spread already', () => {
     const leases = lessor();
     for (let id = 1n; id <= 3000n; id++) leases.grant(id, 10 + 3 * Number(id % 500n));
-    leases.promote(0, NOW);
+    promote(leases);
     for (let id = 1n; id <= 3000n; id++) {
       expect(leases.timeToLive(id, NOW)?.ttlSeconds).toBe(10 + 3 * Number(id % 500n));
     }
