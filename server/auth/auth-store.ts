@@ -22,6 +22,7 @@ import {
   type UserOptions,
 } from './auth-record.ts';
 import { isPermissionRange, type KeyRange, KeyRanges } from './key-ranges.ts';
+import { SHARED_PERMISSIONS_MIN, SHARED_ROLES_MAX } from './limits.ts';
 import { type GivenPassword, hashOf } from './password.ts';
 import { withoutPermission, withPermission } from './permissions.ts';
 import {
@@ -272,19 +273,36 @@ export class AuthStore implements PasswordSource {
     const id = JSON.stringify(names);
     let rights = this.#rights.get(id);
     if (rights === undefined) {
-      const all = names.flatMap((name) => this.#roles.get(name)?.permissions ?? []);
-      const { read, write, readWrite } = PermissionType;
-      rights = {
-        roles: names,
-        isRoot: names.includes(ROOT),
-        read: new KeyRanges(all.filter(({ permType: t }) => t === read || t === readWrite)),
-        write: new KeyRanges(all.filter(({ permType: t }) => t === write || t === readWrite)),
-      };
-      // With more entries than users, the cache holds role sets that are no longer used.
-      if (this.#rights.size > this.#users.size) this.#rights.clear();
+      const large = this.#largeRoles(names);
+      const shared = large.map((name) => this.#rightsOfRoles([name]));
+      const own = names.flatMap((name) => (large.includes(name) ? [] : this.#grantedTo(name)));
+      const rangesOf = (right: 'read' | 'write'): KeyRanges =>
+        new KeyRanges(
+          own.filter(
+            ({ permType: t }) => t === PermissionType[right] || t === PermissionType.readWrite,
+          ),
+          shared.map((rights) => rights[right]),
+        );
+      const isRoot = names.includes(ROOT);
+      rights = { roles: names, isRoot, read: rangesOf('read'), write: rangesOf('write') };
+      // With more entries than that, the cache holds role sets that are no longer used.
+      if (this.#rights.size > this.#users.size + this.#roles.size) this.#rights.clear();
       this.#rights.set(id, rights);
     }
     return rights;
+  }
+
+  /** The roles among several that are worth sharing with users of other roles. */
+  #largeRoles(names: readonly string[]): string[] {
+    const sizeOf = (name: string): number => this.#grantedTo(name).length;
+    return names
+      .filter((name) => names.length > 1 && sizeOf(name) >= SHARED_PERMISSIONS_MIN)
+      .sort((a, b) => sizeOf(b) - sizeOf(a))
+      .slice(0, SHARED_ROLES_MAX);
+  }
+
+  #grantedTo(role: string): readonly Permission[] {
+    return this.#roles.get(role)?.permissions ?? [];
   }
 
   /** Keeps unrelated entries, because large ones are slow to rebuild. */

@@ -4,6 +4,8 @@
 //
 //     granted   [a, c)  [b, e)  [e, f)  [x]        x alone is ["x", "x\0")
 //     kept      [a, f)  [x, x\0)                   adjacent ranges are merged
+//
+// The intervals of a large role are kept once, and shared by its users. Checks search those too.
 
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 
@@ -20,9 +22,14 @@ const NO_END = EMPTY_BYTES;
 export class KeyRanges {
   readonly #begins: Uint8Array[] = [];
   readonly #ends: Uint8Array[] = [];
+  readonly #shared: readonly KeyRanges[];
 
-  /** Intervals that hold no key are left out: stores before etcd 3.5.8 have some. */
-  constructor(granted: readonly KeyRange[]) {
+  /**
+   * The union of `granted` and `shared`. Intervals that hold no key are left out: stores before
+   * etcd 3.5.8 have some.
+   */
+  constructor(granted: readonly KeyRange[], shared: readonly KeyRanges[] = []) {
+    this.#shared = shared;
     const usable = granted.filter(isPermissionRange);
     usable.sort((a, b) => compareBytes(a.key, b.key));
     for (const { key, rangeEnd } of usable) this.#add(key, endOf(key, rangeEnd));
@@ -30,19 +37,34 @@ export class KeyRanges {
 
   /** Ascending; an empty end means that there is none. */
   list(): (readonly [begin: Uint8Array, end: Uint8Array])[] {
-    return this.#begins.map((begin, i) => [begin, this.#ends[i] ?? NO_END]);
+    const own = this.#begins.map((begin, i) => [begin, this.#ends[i] ?? NO_END] as const);
+    if (this.#shared.length === 0) return own;
+    const all = own.concat(this.#shared.flatMap((ranges) => ranges.list()));
+    const union = new KeyRanges([]);
+    for (const [begin, end] of all.sort((a, b) => compareBytes(a[0], b[0]))) union.#add(begin, end);
+    return union.list();
   }
 
   /** Whether every key that a request names is in here. */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
+    for (let end = this.#endAfter(key); end !== undefined; end = this.#endAfter(end)) {
+      if (end === NO_END || rangeEnd.length === 0) return true;
+      // etcd: if the range end is not after the key, only the key is checked.
+      if (!isOpen(rangeEnd) && compareBytes(rangeEnd, end) <= 0) return true;
+    }
+    return false;
+  }
+
+  /** The end of some interval that holds the key. */
+  #endAfter(key: Uint8Array): Uint8Array | undefined {
     const at = this.#lastFrom(key);
-    if (at < 0) return false;
-    const end = this.#ends[at] as Uint8Array;
-    if (end === NO_END) return true;
-    if (compareBytes(key, end) >= 0) return false;
-    if (rangeEnd.length === 0) return true;
-    // etcd: if the range end is not after the key, only the key is checked.
-    return !isOpen(rangeEnd) && compareBytes(rangeEnd, end) <= 0;
+    let end = at < 0 ? undefined : this.#ends[at];
+    if (end !== undefined && (end === NO_END || compareBytes(key, end) < 0)) return end;
+    for (const ranges of this.#shared) {
+      end = ranges.#endAfter(key);
+      if (end !== undefined) return end;
+    }
+    return undefined;
   }
 
   /** `key` is not smaller than that of the interval added before. */

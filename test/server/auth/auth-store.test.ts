@@ -209,3 +209,33 @@ describe('an auth store', () => {
     expect(other.tokens.told).toEqual(['enable']);
   });
 });
+
+describe('a large role', () => {
+  it('gives its users each change at once, beside their own permissions', () => {
+    const world = new AuthWorld();
+    const { store } = world;
+    world.addUser('ann', permissionOf('readWrite', 'a', 'b'));
+    store.addRole('large');
+    for (let i = 0; i < 50; i++) store.grantPermission('large', permissionOf('write', `k${i}`));
+    store.grantRole('ann', 'large');
+    const may = (key: string, end = ''): boolean[] => {
+      const { read, write } = store.rightsOf('ann');
+      return [read, write].map((ranges) => ranges.covers(utf8Bytes(key), utf8Bytes(end)));
+    };
+    expect([may('k7'), may('a', 'c')]).toEqual([
+      [false, true],
+      [false, false],
+    ]);
+    store.grantPermission('large', permissionOf('read', 'b', 'c'));
+    store.revokePermission('large', permissionOf('write', 'k7'));
+    expect([may('k7'), may('a', 'c')]).toEqual([
+      [false, false],
+      [true, false],
+    ]);
+    store.deleteRole('large');
+    expect([may('k8'), may('a', 'b')]).toEqual([
+      [false, false],
+      [true, true],
+    ]);
+  });
+});

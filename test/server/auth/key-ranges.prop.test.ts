@@ -51,6 +51,22 @@ describe('granted ranges', () => {
     );
   });
 
+  it('are the same when some of them are shared', () => {
+    const some = fc.array(range, { maxLength: 4 });
+    fc.assert(
+      fc.property(some, fc.array(some, { maxLength: 3 }), range, (own, others, asked) => {
+        const ranges = new KeyRanges(
+          own,
+          others.map((granted) => new KeyRanges(granted)),
+        );
+        const all = [...own, ...others.flat()];
+        expect(ranges.covers(asked.key, asked.rangeEnd)).toBe(covers(all, asked));
+        expect(ranges.list()).toEqual(new KeyRanges(all).list());
+      }),
+      { numRuns: 5000 },
+    );
+  });
+
   it.each([
     // Granted, asked, answer.
     [['a b'], 'a b', true],
