@@ -29,6 +29,12 @@ export interface Lease extends DueItem {
   changeCount: number;
   /** For each recently checked set of permissions, how many attached keys lie outside it. */
   outside: Map<KeySet, number> | undefined;
+  /** Its one place in the leader's schedule of checkpoints, once it has needed one. */
+  checkpoint: CheckpointDue | undefined;
+}
+
+export interface CheckpointDue extends DueItem {
+  readonly lease: Lease;
 }
 
 /** The keys that a user may access. It must never change. */
@@ -54,6 +60,7 @@ export function createLease(
     slot: -1,
     changeCount: 0,
     outside: undefined,
+    checkpoint: undefined,
   };
 }
 

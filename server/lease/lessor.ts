@@ -8,11 +8,12 @@
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import { DueHeap, type DueItem } from '../../lib/base/due-heap.ts';
+import { DueHeap } from '../../lib/base/due-heap.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { compareMinorVersions } from '../../lib/base/version.ts';
 import { type KeyList, KeyTable } from './key-table.ts';
 import {
+  type CheckpointDue,
   createLease,
   FOREVER,
   type KeySet,
@@ -66,10 +67,6 @@ export interface LessorOptions {
    */
   readonly checkpoints: boolean;
   readonly metrics?: LeaseMetrics;
-}
-
-interface CheckpointDue extends DueItem {
-  readonly lease: Lease;
 }
 
 /**
@@ -158,7 +155,8 @@ export class Lessor {
     this.#keys.detachAll(lease);
     this.#leases.delete(id);
     this.#expiries.remove(lease);
-    // It may remain in #fresh or #checkpoints, which both skip revoked leases.
+    if (lease.checkpoint !== undefined) this.#checkpoints.remove(lease.checkpoint);
+    // It may remain in #fresh or in a promotion, which both skip revoked leases.
     this.#backend.delete('lease', leaseKey(id));
     this.#options.metrics?.revoked.inc();
     return keys;
@@ -397,7 +395,7 @@ export class Lessor {
       if (item === undefined || item.dueMs > nowMs) break;
       this.#checkpoints.remove(item);
       const { lease } = item;
-      if (this.#leases.get(lease.id) !== lease || lease.expiryMs <= nowMs) continue;
+      if (lease.expiryMs <= nowMs) continue;
       const remainingTtlSeconds = Math.ceil((lease.expiryMs - nowMs) / 1000);
       if (remainingTtlSeconds < lease.ttlSeconds) due.push({ id: lease.id, remainingTtlSeconds });
       else if (lease.remainingTtlSeconds > 0) due.push({ id: lease.id, remainingTtlSeconds: 0 });
@@ -442,10 +440,12 @@ export class Lessor {
 
   #scheduleCheckpoint(lease: Lease, nowMs: number): void {
     if (lifeMs(lease) <= CHECKPOINT_INTERVAL_MS) return;
-    const item: CheckpointDue = { dueMs: 0, heapIndex: -1, lease };
+    lease.checkpoint ??= { dueMs: 0, heapIndex: -1, lease };
     // A renewal can overtake a checkpoint in flight, which then understates the remaining time.
     const isOutdated = lease.remainingTtlSeconds > 0 && lease.expiryMs > nowMs + lifeMs(lease);
-    this.#checkpoints.schedule(item, isOutdated ? nowMs : nowMs + CHECKPOINT_INTERVAL_MS);
+    if (isOutdated) this.#checkpoints.schedule(lease.checkpoint, nowMs);
+    else if (!this.#checkpoints.has(lease.checkpoint))
+      this.#checkpoints.schedule(lease.checkpoint, nowMs + CHECKPOINT_INTERVAL_MS);
   }
 
   #persist(lease: Lease): void {

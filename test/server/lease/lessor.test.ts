@@ -363,6 +363,18 @@ describe('checkpoints', () => {
     ).toEqual(new Set(['1 0']));
   });
 
+  it('come once for a lease, however often renewals have taken them back', () => {
+    const leases = new Lessor(new SimBackend(), options);
+    leases.promote(0, NOW);
+    for (const id of [1n, 2n]) leases.grant(id, 3600);
+    for (let i = 0; i < 3; i++) leases.checkpoint(1n, 0, true);
+    leases.startFresh(NOW);
+    leases.revoke(2n);
+    expect(leases.dueCheckpoints(NOW + 300_000, 10)).toEqual([
+      { id: 1n, remainingTtlSeconds: 3300 },
+    ]);
+  });
+
   it('have to be taken back before a renewal', () => {
     const leases = new Lessor(new SimBackend(), options);
     leases.grant(1n, 3600);
