@@ -29,6 +29,7 @@ import {
   COUNTED_SETS_MAX,
   EXPIRED_RETRY_MS,
   KEY_SHARDS,
+  LEASE_STEP_COUNT,
   LEASE_TTL_SECONDS_MAX,
   LEASES_REVOKED_PER_SECOND,
   WALK_STEP_KEYS,
@@ -52,6 +53,12 @@ export type RenewResult =
 export interface TimeToLive {
   readonly ttlSeconds: number;
   readonly grantedTtlSeconds: number;
+}
+
+/** Leases in no order, with the times at which they end; zeros where those are not known. */
+export interface LeaseList {
+  readonly ids: readonly bigint[];
+  readonly expiriesMs: Float64Array;
 }
 
 export interface LeaseCheckpoint {
@@ -346,15 +353,22 @@ export class Lessor {
     return { ttlSeconds, grantedTtlSeconds: lease.ttlSeconds };
   }
 
-  /** All leases in no order, with the times at which they end; zeros where those are not known. */
-  list(nowMs: number): { readonly ids: readonly bigint[]; readonly expiriesMs: Float64Array } {
+  /** The IDs of all leases, in no order. */
+  ids(): bigint[] {
+    return this.#leases.copy().flatMap((part) => part.map(({ id }) => id));
+  }
+
+  /** Lists the leases that exist at its first step. */
+  *list(nowMs: number): Generator<undefined, LeaseList, void> {
     this.startFresh(nowMs);
-    const leases = this.#leases.copy().flat();
-    const expiriesMs = new Float64Array(leases.length);
-    const ids = leases.map((lease, i) => {
-      if (this.#primary) expiriesMs[i] = this.#expiryOf(lease, nowMs);
-      return lease.id;
-    });
+    const ids: bigint[] = [];
+    const expiriesMs = new Float64Array(this.count);
+    for (const part of this.#leases.copy()) {
+      for (const lease of part) {
+        if (this.#primary) expiriesMs[ids.length] = this.#expiryOf(lease, nowMs);
+        if (ids.push(lease.id) % LEASE_STEP_COUNT === 0) yield;
+      }
+    }
     return { ids, expiriesMs };
   }
 

@@ -160,11 +160,15 @@ export class LeaseAccess {
   }
 
   *#sortedIds(): Steps<readonly bigint[]> {
-    const { ids, expiriesMs } = this.#deps.lessor.list(this.#deps.leaseClock.monotonicMs());
+    const { lessor, leaseClock } = this.#deps;
+    const { ids, expiriesMs } = yield* lessor.list(leaseClock.monotonicMs());
     const sort = new RowSort(expiriesMs, ids.length, 1);
     while (!sort.step(SORT_SLICE_ROWS)) yield;
-    const { order } = sort;
-    return ids.map((_, place) => ids[order[place] as number] as bigint);
+    const sorted: bigint[] = [];
+    for (const row of sort.order) {
+      if (sorted.push(ids[row] as bigint) % SORT_SLICE_ROWS === 0) yield;
+    }
+    return sorted;
   }
 
   /**

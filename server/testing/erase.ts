@@ -49,7 +49,7 @@ function* requestsOf({ auth, alarms, lessor, node }: MemberParts): Generator<Req
   for (const role of auth.roleNames()) {
     yield [PayloadField.authRoleDelete, encodeAuthRoleDeleteRequest({ role })];
   }
-  for (const id of lessor.list(node.stalls.leaseClock.monotonicMs()).ids) {
+  for (const id of lessor.ids()) {
     yield [PayloadField.leaseRevoke, encodeLeaseRevokeRequest({ id })];
   }
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), prevKv: false };

@@ -5,7 +5,12 @@ import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
-import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../../../server/lease/lessor.ts';
+import {
+  keepsLeaseCheckpoints,
+  type LeaseList,
+  Lessor,
+  minLeaseTtlSeconds,
+} from '../../../server/lease/lessor.ts';
 import { WALK_STEP_KEYS } from '../../../server/lease/limits.ts';
 import { LeaseMetrics } from '../../../server/lease/metrics.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
@@ -27,6 +32,14 @@ function leader(): Lessor {
 function promote(leases: Lessor): void {
   leases.promote(0, NOW);
   while (leases.continuePromotion(NOW));
+}
+
+function list(leases: Lessor): LeaseList {
+  const steps = leases.list(NOW);
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
 }
 
 function codeOf(act: () => unknown): string {
@@ -228,14 +241,14 @@ describe('looking', () => {
     leases.grant(1n, 50);
     leases.grant(2n, 5);
     leases.grant(3n, 500);
-    const { ids, expiriesMs } = leases.list(NOW);
+    const { ids, expiriesMs } = list(leases);
     expect([1n, 2n, 3n].map((id) => expiriesMs[ids.indexOf(id)])).toEqual([
       NOW + 50_000,
       NOW + 5000,
       NOW + 500_000,
     ]);
     leases.demote();
-    expect(leases.list(NOW)).toEqual({ ids, expiriesMs: new Float64Array(3) });
+    expect(list(leases)).toEqual({ ids, expiriesMs: new Float64Array(3) });
   });
 });
 
@@ -251,7 +264,7 @@ describe('a new leader', () => {
         expired += leases.expired(nowMs, 1_000_000).length;
       }
       perSecond.push(expired);
-      for (const id of leases.list(NOW).ids) {
+      for (const id of leases.ids()) {
         const left = leases.timeToLive(id, NOW + second * 1000 + 999);
         if (left !== undefined && left.ttlSeconds <= 0 && second >= 10) leases.revoke(id);
       }
@@ -276,7 +289,7 @@ describe('a new leader', () => {
     inSteps.grant(100n, 500);
     while (inSteps.continuePromotion(NOW));
     const [expected, actual] = [atOnce, inSteps].map((leases) => {
-      const { ids, expiriesMs } = leases.list(NOW);
+      const { ids, expiriesMs } = list(leases);
       return new Map(ids.map((id, i) => [id, expiriesMs[i]]));
     });
     for (let id = 100n; id < 2000n; id++) expected.delete(id);
@@ -398,7 +411,7 @@ describe('a restart', () => {
     backend.commit();
     leases.grant(3n, 60);
     const restarted = new Lessor(backend.lost(), { ...OPTIONS, minTtlSeconds: 90 });
-    expect(restarted.list(NOW).ids).toEqual([1n]);
+    expect(restarted.ids()).toEqual([1n]);
     expect(restarted.timeToLive(1n, NOW)?.grantedTtlSeconds).toBe(90);
     expect(restarted.attachedCount).toBe(0);
     leases.restore();

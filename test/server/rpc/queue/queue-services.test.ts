@@ -196,7 +196,7 @@ describe('lock', () => {
     const call = callUnary(table, `${LOCK}Lock`, message);
     cancel(call);
     expectNothingLeft();
-    expect(world.lessor.list(0).ids).toEqual([1n]);
+    expect(world.lessor.ids()).toEqual([1n]);
   });
 
   it('keeps the place of a session that asks again before its first call ends', () => {
