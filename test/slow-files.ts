@@ -4,6 +4,7 @@
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
   'test/operator-sim/outcomes/': ['operator/', 'test/operator-sim/'],
   'test/operator-sim/': ['operator/reconcile/'],
+  'test/growth/': ['server/', 'test/growth/'],
   'test/sim/': ['server/raft/', 'server/node/', 'server/member/'],
 };
 
