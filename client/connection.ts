@@ -1,6 +1,5 @@
 // The gRPC channel of one endpoint: tracks its state, reconnects, and starts calls.
 
-import { setMaxListeners } from 'node:events';
 import type { SecureContext } from 'node:tls';
 import {
   ChannelCredentials,
@@ -16,6 +15,7 @@ import type { HttpProxy } from '../lib/process/proxy-rules.ts';
 import { clearTimeout, setTimeout } from '../lib/process/real-timers.ts';
 import { systemContext } from '../lib/process/system-cas.ts';
 import { readPemFile } from '../lib/process/text-file.ts';
+import { whenAborted } from './abort-listeners.ts';
 import { checkOptions } from './arguments.ts';
 import { Channel, cancelCall } from './channel.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
@@ -224,7 +224,6 @@ export class Connection {
     );
     this.#follow(call, context.signal);
     // A closed channel waits for its calls to finish, and these streams never do.
-    setMaxListeners(0, this.#closing.signal);
     cancelOnAbort(call, this.#closing.signal);
     return call;
   }
@@ -345,11 +344,9 @@ function cancelOnAbort(
   signal: AbortSignal | undefined,
 ): void {
   if (signal === undefined) return;
-  const onAbort = (): void => cancelCall(call);
-  if (signal.aborted) onAbort();
-  else signal.addEventListener('abort', onAbort, { once: true });
+  const remove = whenAborted(signal, () => cancelCall(call));
   // Unlike 'close', this event also fires for a stream that is not read to its end.
-  call.once('status', () => signal.removeEventListener('abort', onAbort));
+  call.once('status', remove);
 }
 
 function channelOptions(

@@ -12,6 +12,7 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '../lib/proto/gen/rpc.ts';
+import { whenAborted } from './abort-listeners.ts';
 import { checkOptions } from './arguments.ts';
 import { AsyncQueue } from './async-queue.ts';
 import type { Caller, StreamOptions } from './caller.ts';
@@ -285,8 +286,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
 
   async #run(ends: readonly AbortSignal[]): Promise<void> {
     const onAbort = (): void => this.#abort.abort();
-    if (ends.some(({ aborted }) => aborted)) onAbort();
-    for (const end of ends) end.addEventListener('abort', onAbort, { once: true });
+    const removals = ends.map((end) => whenAborted(end, onAbort));
     try {
       await this.#serveUntilEnd();
       this.#queue.end();
@@ -298,7 +298,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
         this.#queue.end(this.#failure);
       }
     }
-    for (const end of ends) end.removeEventListener('abort', onAbort);
+    for (const remove of removals) remove();
     this.#announce();
   }
 
