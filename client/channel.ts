@@ -39,6 +39,10 @@ export class Channel {
     this.#onUsedUp = onUsedUp;
   }
 
+  get callCount(): number {
+    return this.#callCount;
+  }
+
   noteStart(): void {
     this.#callCount++;
   }

@@ -1,4 +1,4 @@
-// The gRPC channel of one endpoint: tracks its state, reconnects, and starts calls.
+// The gRPC channels of one endpoint: tracks their state, reconnects, and starts calls.
 
 import type { SecureContext } from 'node:tls';
 import {
@@ -25,6 +25,7 @@ import { badAddress, type DialFailure, findDialFailure } from './dial-failure.ts
 import { type Endpoint, isSecure, parseEndpoint } from './endpoint.ts';
 import { findProxyFailure, proxyFor, proxyOptions } from './http-proxy.ts';
 import {
+  CHANNEL_CALLS_MAX,
   KEEP_ALIVE_TIME_MS,
   KEEP_ALIVE_TIMEOUT_MS,
   PROBE_INTERVAL_MS,
@@ -66,11 +67,19 @@ export interface CallContext {
   readonly grpcOptions?: object | undefined;
 }
 
+/** Unary calls that wait for other clients. The gRPC proxy passes them on. */
+const WAITING_PATHS: ReadonlySet<string> = new Set([
+  '/v3lockpb.Lock/Lock',
+  '/v3electionpb.Election/Campaign',
+]);
+
 export class Connection {
   readonly endpoint: Endpoint;
   /** A call failed here, so other members are preferred until this time. */
   suspectUntilMs: number;
   #channel: Channel;
+  /** For the calls that may last, once `#channel` has many. */
+  readonly #further: Set<Channel> = new Set();
   /** Set for as long as the channel is not connected. */
   #stuckCheck: NodeJS.Timeout | undefined = undefined;
   readonly #channelOptions: ClientOptions;
@@ -136,14 +145,26 @@ export class Connection {
     this.#closing.abort();
     this.#ready = false;
     this.#closeChannel();
+    for (const channel of this.#further) channel.close();
   }
 
-  #openChannel(): Channel {
+  #openChannel(onUsedUp: () => void = () => this.#replaceChannel()): Channel {
     const proxy = this.#proxy;
     const { target } =
       proxy === undefined ? this.endpoint : parseEndpoint(`${proxy.host}:${proxy.port}`);
     const gate = new ClosableCredentials(this.#credentials, () => this.#reloadTls());
-    return new Channel(target, gate, this.#channelOptions, () => this.#replaceChannel());
+    return new Channel(target, gate, this.#channelOptions, onUsedUp);
+  }
+
+  /** On a full connection, all further calls would wait for one that may never end. */
+  #channelWithRoom(): Channel {
+    if (this.#channel.callCount < CHANNEL_CALLS_MAX || this.#closing.signal.aborted) {
+      return this.#channel;
+    }
+    for (const channel of this.#further) if (channel.callCount < CHANNEL_CALLS_MAX) return channel;
+    const channel: Channel = this.#openChannel(() => this.#further.delete(channel));
+    this.#further.add(channel);
+    return channel;
   }
 
   #replaceChannel(): void {
@@ -165,7 +186,7 @@ export class Connection {
     return new Promise((resolve, reject) => {
       if (context.signal?.aborted === true) throw canceled(context.signal.reason);
       const message = this.#encoded(method, request);
-      const channel = this.#channel;
+      const channel = WAITING_PATHS.has(method.path) ? this.#channelWithRoom() : this.#channel;
       const call = channel.client.makeUnaryRequest(
         method.path,
         asBuffer,
@@ -199,7 +220,8 @@ export class Connection {
     request: Request,
     context: CallContext,
   ): ClientReadableStream<Response> {
-    const call = this.#channel.client.makeServerStreamRequest(
+    const channel = this.#channelWithRoom();
+    const call = channel.client.makeServerStreamRequest(
       method.path,
       asBuffer,
       method.decode,
@@ -207,7 +229,7 @@ export class Connection {
       context.metadata,
       { ...context.grpcOptions, deadline: context.deadlineMs },
     );
-    this.#follow(call, context.signal);
+    follow(channel, call, context.signal);
     return call;
   }
 
@@ -215,24 +237,18 @@ export class Connection {
     method: Method<Request, Response>,
     context: CallContext,
   ): ClientDuplexStream<Request, Response> {
-    const call = this.#channel.client.makeBidiStreamRequest<Request, Response>(
+    const channel = this.#channelWithRoom();
+    const call = channel.client.makeBidiStreamRequest<Request, Response>(
       method.path,
       (request) => asBuffer(method.encode(request)),
       method.decode,
       context.metadata,
       { ...context.grpcOptions, deadline: context.deadlineMs },
     );
-    this.#follow(call, context.signal);
+    follow(channel, call, context.signal);
     // A closed channel waits for its calls to finish, and these streams never do.
     cancelOnAbort(call, this.#closing.signal);
     return call;
-  }
-
-  #follow(call: ClientReadableStream<unknown>, signal: AbortSignal | undefined): void {
-    const channel = this.#channel;
-    channel.noteStart();
-    call.once('status', (status) => channel.noteEnd(call, status));
-    cancelOnAbort(call, signal);
   }
 
   #encoded<Request, Response>(method: Method<Request, Response>, request: Request): Uint8Array {
@@ -337,6 +353,12 @@ export class Connection {
       this.#probe();
     }, PROBE_INTERVAL_MS).unref();
   }
+}
+
+function follow(channel: Channel, call: ClientReadableStream<unknown>, signal?: AbortSignal): void {
+  channel.noteStart();
+  call.once('status', (status) => channel.noteEnd(call, status));
+  cancelOnAbort(call, signal);
 }
 
 function cancelOnAbort(

@@ -123,3 +123,9 @@ export const KEEP_ALIVE_END_MS = 1000;
 
 /** grpc-js prepares a call for three microtasks. A cancellation is repeated for one more. */
 export const CANCEL_MICROTASKS = 4;
+
+/**
+ * Open calls at which streams move on to a further connection. A member allows 10,000 on each, and
+ * the rest is left for short calls.
+ */
+export const CHANNEL_CALLS_MAX = 5_000;
