@@ -57,3 +57,9 @@ export const LEASING_PAUSE_KEYS_MAX = 4096;
  * megabytes in total. Small reads wait only milliseconds.
  */
 export const RANGES_AT_ONCE_MAX = 64;
+
+/**
+ * Concurrent reads that check the permission of watchers. Enough to keep the proxy busy, and few
+ * enough that none runs into its timeout behind the others.
+ */
+export const PERMISSION_READS_MAX = 64;

@@ -69,6 +69,7 @@ export class SharedWatch<Member extends Receiver> {
   #isCurrent = false;
   #isStopped = false;
   #nextRevision = 0;
+  #passedRevision = 0;
 
   constructor(options: SharedWatchOptions, first: Member) {
     const { key, rangeEnd, nextRevision: startRevision, token } = first;
@@ -99,6 +100,11 @@ export class SharedWatch<Member extends Receiver> {
   /** All events from this revision on are still to come. */
   get nextRevision(): number {
     return this.#nextRevision;
+  }
+
+  /** The revision of the last event or report of progress; 0 before the first. */
+  get passedRevision(): number {
+    return this.#passedRevision;
   }
 
   /** True when a watcher that begins at `startRevision` would miss nothing; 0 stands for now. */
@@ -144,6 +150,7 @@ export class SharedWatch<Member extends Receiver> {
     const revision = header?.revision ?? 0;
     const reached = events.at(-1)?.kv?.modRevision ?? revision;
     this.#nextRevision = Math.max(this.#nextRevision, reached + 1);
+    this.#passedRevision = Math.max(this.#passedRevision, reached);
     this.#isCurrent ||= reached >= revision;
     const batch = new SharedBatch(header, events.map(this.#options.visible));
     for (const receiver of this.receivers) receiver.take(batch);

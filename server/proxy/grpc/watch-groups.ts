@@ -5,8 +5,8 @@ import type { EtcdClient } from '../../../client/client.ts';
 import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
 import type { Event } from '../../../lib/proto/gen/kv.ts';
-import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/rpc.ts';
 import type { ProxyMetrics } from './metrics.ts';
+import { PermissionReads } from './permission-reads.ts';
 import { type Receiver, SharedWatch } from './shared-watch.ts';
 
 /** The parts of a client watcher that grouping needs. */
@@ -34,11 +34,13 @@ interface Place {
 
 export class WatchGroups {
   readonly #deps: WatchGroupsDeps;
+  readonly #permissions: PermissionReads;
   readonly #groups: Map<string, Set<SharedWatch<PlacedWatcher>>> = new Map();
   readonly #places: Map<PlacedWatcher, Place> = new Map();
 
   constructor(deps: WatchGroupsDeps) {
     this.#deps = deps;
+    this.#permissions = new PermissionReads(deps.client);
     deps.metrics.watchersCoalescing.read = () => this.#places.size - this.#watchCount();
   }
 
@@ -50,15 +52,21 @@ export class WatchGroups {
     if (opening !== undefined) await opening.settled;
     const admits = (watch: SharedWatch<PlacedWatcher>): boolean =>
       watch.admits(watcher.nextRevision);
-    const header = this.#find(group, admits) && (await this.#mayRead(watcher));
-    if (watcher.isClosed) return;
+    // If the check fails, the watcher opens its own watch, which reports the error.
+    const header = this.#find(group, admits) && (await this.#permissions.check(watcher, group));
+    // A slow client's watchers are placed again when it catches up, even those that wait here.
+    if (watcher.isClosed || this.#places.has(watcher)) return;
     if (header !== undefined) {
-      const start = watcher.nextRevision || header.revision + 1;
-      const watch = this.#find(group, (candidate) => candidate.admits(start));
+      // Events may have passed during the check. A watcher from now on then begins after them.
+      const startAt = (watch: SharedWatch<PlacedWatcher>): number =>
+        watcher.nextRevision || Math.max(header.revision, watch.passedRevision) + 1;
+      const watch = this.#find(group, (candidate) => candidate.admits(startAt(candidate)));
       if (watch !== undefined) {
+        const start = startAt(watch);
+        const revision = watcher.nextRevision === 0 ? start - 1 : header.revision;
         watch.receivers.add(watcher);
         this.#places.set(watcher, { watch, group });
-        watcher.created(header, start);
+        watcher.created({ ...header, revision }, start);
         return;
       }
     }
@@ -90,19 +98,6 @@ export class WatchGroups {
   ): SharedWatch<PlacedWatcher> | undefined {
     for (const watch of this.#groups.get(group) ?? []) if (accepts(watch)) return watch;
     return undefined;
-  }
-
-  /**
-   * Checks permission with a minimal read as the caller, which the cluster rejects if it would
-   * reject the watch. On failure the watcher opens its own watch, which reports the error.
-   */
-  async #mayRead({ key, rangeEnd, token }: PlacedWatcher): Promise<ResponseHeader | undefined> {
-    const request = createRangeRequest({ key, rangeEnd, limit: 1, keysOnly: true });
-    try {
-      return (await this.#deps.client.kv.range(request, { token })).header;
-    } catch {
-      return undefined;
-    }
   }
 
   #open(watcher: PlacedWatcher, group: string): void {

@@ -1,0 +1,63 @@
+// Goal: watchers share watches and checks only where none loses an event or gains a permission.
+// Method: the test gives the cluster's answers, in the orders that matter. A failure means a gap,
+// events for a user who may not read them, or a watch for each client at the members.
+import { setImmediate as settle } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { PERMISSION_READS_MAX } from '../../../server/proxy/limits.ts';
+import { type Member, WatchRig } from './watch-rig.ts';
+
+const CROWD = 3 * PERMISSION_READS_MAX;
+
+/** The different things that these watchers were told. */
+function told(members: readonly Member[]): string[] {
+  return [...new Set(members.map((member) => member.told.join(', ')))];
+}
+
+it('admits nobody by a read with another token', async () => {
+  const rig = await WatchRig.running();
+  const members = await rig.arrive(CROWD, (i) => ({ token: i % 2 === 0 ? 'good' : 'bad' }));
+  expect(await rig.answerAll((token) => token === 'good')).toBe(PERMISSION_READS_MAX + 2);
+  rig.sources[0].event(11);
+  await settle();
+  expect(told(members.filter(({ token }) => token === 'good'))).toEqual(['created at 10, event 11']);
+  expect(told(members.filter(({ token }) => token === 'bad'))).toEqual(['']);
+  expect(rig.sources.slice(1).map(({ token }) => token)).toEqual(Array(CROWD / 2).fill('bad'));
+});
+
+it.each([1, CROWD])('admits nobody by a read that %i earlier watchers have begun', async (count) => {
+  const rig = await WatchRig.running();
+  const early = await rig.arrive(count);
+  if (count > 1) await rig.answer();
+  const begun = rig.reads.splice(0);
+  const late = await rig.arrive(CROWD);
+  for (const read of begun) read.grant();
+  await settle();
+  await rig.answerAll(() => false);
+  expect([told(early), told(late)]).toEqual([['created at 10'], ['']]);
+});
+
+it('sends no read for watchers that have left', async () => {
+  const rig = await WatchRig.running();
+  for (const member of await rig.arrive(CROWD, (i) => ({ token: `${i}` }))) member.isClosed = true;
+  expect(await rig.answerAll()).toBe(PERMISSION_READS_MAX);
+});
+
+it('lets a watcher from now on begin after the events that pass during its check', async () => {
+  const rig = await WatchRig.running();
+  const [now, fixed] = await rig.arrive(2, (i) => ({ start: i === 0 ? 0 : 11 }));
+  rig.sources[0].event(11);
+  await settle();
+  await rig.answerAll();
+  rig.sources[0].event(12);
+  await settle();
+  expect([now.told, fixed.told]).toEqual([['created at 11', 'event 12'], []]);
+  expect(rig.sources.map(({ nextRevision }) => nextRevision)).toEqual([13, 11]);
+});
+
+it('gives one place to a watcher that is placed again during its check', async () => {
+  const rig = await WatchRig.running();
+  const [member] = await rig.arrive(1);
+  void rig.groups.place(member);
+  await rig.answerAll(() => false);
+  expect(rig.sources).toHaveLength(2);
+});
