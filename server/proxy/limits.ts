@@ -63,3 +63,6 @@ export const RANGES_AT_ONCE_MAX = 64;
  * enough that none runs into its timeout behind the others.
  */
 export const PERMISSION_READS_MAX = 64;
+
+/** Watches of one range that a watcher tries to join. Current ones merge, so few are usual. */
+export const WATCH_CANDIDATES_MAX = 8;

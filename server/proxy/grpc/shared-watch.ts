@@ -54,6 +54,8 @@ export interface SharedWatchOptions {
   readonly visible: (event: Event) => Event;
   /** Called after each upstream response. */
   readonly onDelivered: () => void;
+  /** Called after the creation, and after each response. */
+  readonly onAdvanced: () => void;
   readonly onFailed: (failure: CallFailure) => void;
 }
 
@@ -134,6 +136,7 @@ export class SharedWatch<Member extends Receiver> {
       // The iteration in #run throws the same error and handles it.
     }
     this.#isSettled = true;
+    this.#options.onAdvanced();
   }
 
   async #run(): Promise<void> {
@@ -155,5 +158,6 @@ export class SharedWatch<Member extends Receiver> {
     const batch = new SharedBatch(header, events.map(this.#options.visible));
     for (const receiver of this.receivers) receiver.take(batch);
     this.#options.onDelivered();
+    this.#options.onAdvanced();
   }
 }

@@ -7,6 +7,7 @@ import type { KeySpace } from '../../../client/key-space.ts';
 import type { Event } from '../../../lib/proto/gen/kv.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import { PermissionReads } from './permission-reads.ts';
+import { RangeWatches } from './range-watches.ts';
 import { type Receiver, SharedWatch } from './shared-watch.ts';
 
 /** The parts of a client watcher that grouping needs. */
@@ -35,32 +36,32 @@ interface Place {
 export class WatchGroups {
   readonly #deps: WatchGroupsDeps;
   readonly #permissions: PermissionReads;
-  readonly #groups: Map<string, Set<SharedWatch<PlacedWatcher>>> = new Map();
+  readonly #groups: Map<string, RangeWatches<PlacedWatcher>> = new Map();
   readonly #places: Map<PlacedWatcher, Place> = new Map();
+  #watchCount = 0;
 
   constructor(deps: WatchGroupsDeps) {
     this.#deps = deps;
     this.#permissions = new PermissionReads(deps.client);
-    deps.metrics.watchersCoalescing.read = () => this.#places.size - this.#watchCount();
+    deps.metrics.watchersCoalescing.read = () => this.#places.size - this.#watchCount;
   }
 
   /** Attaches a watcher to an existing watch or opens a new one. */
   async place(watcher: PlacedWatcher): Promise<void> {
     const group = `${watcher.key.length} ${latin1(watcher.key)}${latin1(watcher.rangeEnd)}`;
     // Watchers created concurrently wait for the first one and join its watch.
-    const opening = this.#find(group, ({ isSettled }) => !isSettled);
-    if (opening !== undefined) await opening.settled;
-    const admits = (watch: SharedWatch<PlacedWatcher>): boolean =>
-      watch.admits(watcher.nextRevision);
+    const opening = this.#groups.get(group)?.opening;
+    if (opening?.isSettled === false) await opening.settled;
+    const joinable = this.#groups.get(group)?.find(() => watcher.nextRevision);
     // If the check fails, the watcher opens its own watch, which reports the error.
-    const header = this.#find(group, admits) && (await this.#permissions.check(watcher, group));
+    const header = joinable && (await this.#permissions.check(watcher, group));
     // A slow client's watchers are placed again when it catches up, even those that wait here.
     if (watcher.isClosed || this.#places.has(watcher)) return;
     if (header !== undefined) {
       // Events may have passed during the check. A watcher from now on then begins after them.
       const startAt = (watch: SharedWatch<PlacedWatcher>): number =>
         watcher.nextRevision || Math.max(header.revision, watch.passedRevision) + 1;
-      const watch = this.#find(group, (candidate) => candidate.admits(startAt(candidate)));
+      const watch = this.#groups.get(group)?.find(startAt);
       if (watch !== undefined) {
         const start = startAt(watch);
         const revision = watcher.nextRevision === 0 ? start - 1 : header.revision;
@@ -86,49 +87,34 @@ export class WatchGroups {
     this.#places.get(watcher)?.watch.requestProgress();
   }
 
-  #watchCount(): number {
-    let count = 0;
-    for (const watches of this.#groups.values()) count += watches.size;
-    return count;
-  }
-
-  #find(
-    group: string,
-    accepts: (watch: SharedWatch<PlacedWatcher>) => boolean,
-  ): SharedWatch<PlacedWatcher> | undefined {
-    for (const watch of this.#groups.get(group) ?? []) if (accepts(watch)) return watch;
-    return undefined;
-  }
-
   #open(watcher: PlacedWatcher, group: string): void {
     const { client, keySpace, metrics } = this.#deps;
     const watch = new SharedWatch<PlacedWatcher>(
       {
         client,
         visible: keySpace === undefined ? (event) => event : (event) => visible(keySpace, event),
-        onDelivered: () => {
-          metrics.eventsCoalescing.add(Math.max(watch.receivers.size - 1, 0));
-          this.#merge({ watch, group });
-        },
+        onDelivered: () => metrics.eventsCoalescing.add(Math.max(watch.receivers.size - 1, 0)),
+        onAdvanced: () => this.#merge({ watch, group }),
         onFailed: (failure) => this.#onFailed({ watch, group }, failure),
       },
       watcher,
     );
     this.#places.set(watcher, { watch, group });
-    const watches = this.#groups.get(group) ?? new Set();
-    watches.add(watch);
+    const watches = this.#groups.get(group) ?? new RangeWatches();
+    if (watches.opening?.isSettled !== false) watches.opening = watch;
+    watches.count++;
+    this.#watchCount++;
     this.#groups.set(group, watches);
   }
 
   /** Merges separate watches once they have caught up with each other. */
   #merge({ watch, group }: Place): void {
     if (!watch.isCurrent || watch.receivers.size === 0) return;
-    const other = this.#find(
-      group,
-      (candidate) =>
-        candidate !== watch &&
-        candidate.admits(watch.nextRevision) &&
-        candidate.receivers.size >= watch.receivers.size,
+    const watches = this.#groups.get(group);
+    watches?.current.add(watch);
+    const other = watches?.find(
+      () => watch.nextRevision,
+      (candidate) => candidate !== watch && candidate.receivers.size >= watch.receivers.size,
     );
     if (other === undefined) return;
     for (const receiver of watch.receivers) {
@@ -155,8 +141,11 @@ export class WatchGroups {
   #close({ watch, group }: Place): void {
     watch.stop();
     const watches = this.#groups.get(group);
-    watches?.delete(watch);
-    if (watches?.size === 0) this.#groups.delete(group);
+    if (watches === undefined) return;
+    this.#watchCount--;
+    watches.current.delete(watch);
+    if (watches.opening === watch) watches.opening = undefined;
+    if (--watches.count === 0) this.#groups.delete(group);
   }
 }
 

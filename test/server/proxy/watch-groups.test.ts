@@ -61,3 +61,24 @@ it('gives one place to a watcher that is placed again during its check', async (
   await rig.answerAll(() => false);
   expect(rig.sources).toHaveLength(2);
 });
+
+it('merges a new watch without waiting for an event', async () => {
+  const rig = await WatchRig.running();
+  await rig.arrive(CROWD);
+  await rig.answerAll(() => false);
+  for (const source of rig.sources) source.create(10);
+  await settle();
+  expect(rig.sources.filter(({ isCanceled }) => !isCanceled)).toHaveLength(1);
+  expect(rig.metrics.watchersCoalescing.read()).toBe(CROWD);
+});
+
+it('finds a watch to join behind many that begin in the future', async () => {
+  const rig = new WatchRig();
+  for (const start of [...Array.from({ length: 30 }, (_, i) => 1000 - i), ...Array(30).fill(11)]) {
+    await rig.arrive(1, () => ({ start }));
+    await rig.answerAll();
+    rig.sources.at(-1).create(10);
+    await settle();
+  }
+  expect(rig.sources.length).toBeLessThan(35);
+});

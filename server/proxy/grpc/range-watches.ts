@@ -1,0 +1,29 @@
+// The upstream watches of one range. There can be thousands while resumed watchers catch up, so a
+// search looks only at a few of those that are current.
+import { WATCH_CANDIDATES_MAX } from '../limits.ts';
+import type { Receiver, SharedWatch } from './shared-watch.ts';
+
+export class RangeWatches<Member extends Receiver> {
+  /** Including those that are not current. */
+  count = 0;
+  /** The watch that new watchers wait for, until it is settled. */
+  opening: SharedWatch<Member> | undefined = undefined;
+  readonly current: Set<SharedWatch<Member>> = new Set();
+
+  /** A watch that `accepts`, and that would miss nothing from its `startAt`. */
+  find(
+    startAt: (watch: SharedWatch<Member>) => number,
+    accepts?: (watch: SharedWatch<Member>) => boolean,
+  ): SharedWatch<Member> | undefined {
+    let left = Math.min(this.current.size, WATCH_CANDIDATES_MAX);
+    for (const watch of this.current) {
+      if (left-- === 0) break;
+      if (!watch.admits(startAt(watch))) {
+        // Watches that begin in the future must not hide the others.
+        this.current.delete(watch);
+        this.current.add(watch);
+      } else if (accepts?.(watch) !== false) return watch;
+    }
+    return undefined;
+  }
+}
