@@ -11,6 +11,9 @@ import {
   type WatchResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 
+/** The ID in answers that belong to no watcher, such as those to a request for progress. */
+export const NO_WATCH_ID = -1n;
+
 /** One response of a shared watch, with events and keys as clients see them. */
 export class SharedBatch {
   readonly header: ResponseHeader | undefined;
@@ -52,7 +55,7 @@ export interface Receiver {
 export interface SharedWatchOptions {
   readonly client: EtcdClient;
   readonly visible: (event: Event) => Event;
-  /** Called after each upstream response. */
+  /** Called after each upstream response that went to all receivers. */
   readonly onDelivered: () => void;
   /** Called after the creation, and after each response. */
   readonly onAdvanced: () => void;
@@ -65,6 +68,8 @@ export class SharedWatch<Member extends Receiver> {
   readonly receivers: Set<Member>;
   /** Resolves when the cluster has created or rejected the watch. */
   readonly settled: Promise<void>;
+  /** Receivers that wait for progress; true if the next report may answer an earlier request. */
+  readonly asking: Map<Member, boolean> = new Map();
   readonly #options: SharedWatchOptions;
   readonly #source: Watcher;
   #isSettled = false;
@@ -114,7 +119,8 @@ export class SharedWatch<Member extends Receiver> {
     return this.#isCurrent && (startRevision === 0 || startRevision >= this.#nextRevision);
   }
 
-  requestProgress(): void {
+  requestProgress(receiver: Member): void {
+    this.asking.set(receiver, this.asking.size > 0);
     this.#source.requestProgress();
   }
 
@@ -122,6 +128,7 @@ export class SharedWatch<Member extends Receiver> {
     this.#isStopped = true;
     this.#isCurrent = false;
     this.receivers.clear();
+    this.asking.clear();
     void this.#source.cancel();
   }
 
@@ -131,7 +138,7 @@ export class SharedWatch<Member extends Receiver> {
       this.#nextRevision = this.#source.nextRevision;
       this.#isCurrent = !this.#isStopped && this.#nextRevision > (header?.revision ?? 0);
       for (const receiver of this.receivers) receiver.created(header, this.#nextRevision);
-      if (!this.#isCurrent) this.requestProgress();
+      if (!this.#isCurrent) this.requestProgress(this.first);
     } catch {
       // The iteration in #run throws the same error and handles it.
     }
@@ -148,7 +155,7 @@ export class SharedWatch<Member extends Receiver> {
     }
   }
 
-  #deliver({ header, events }: WatchResponse): void {
+  #deliver({ header, events, watchId }: WatchResponse): void {
     if (this.#isStopped) return;
     const revision = header?.revision ?? 0;
     const reached = events.at(-1)?.kv?.modRevision ?? revision;
@@ -156,8 +163,16 @@ export class SharedWatch<Member extends Receiver> {
     this.#passedRevision = Math.max(this.#passedRevision, reached);
     this.#isCurrent ||= reached >= revision;
     const batch = new SharedBatch(header, events.map(this.#options.visible));
-    for (const receiver of this.receivers) receiver.take(batch);
-    this.#options.onDelivered();
+    if (watchId === NO_WATCH_ID) {
+      for (const [receiver, wantsNext] of this.asking) {
+        if (wantsNext) this.asking.set(receiver, false);
+        else this.asking.delete(receiver);
+        receiver.take(batch);
+      }
+    } else {
+      for (const receiver of this.receivers) receiver.take(batch);
+      this.#options.onDelivered();
+    }
     this.#options.onAdvanced();
   }
 }

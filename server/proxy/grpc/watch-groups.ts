@@ -79,12 +79,13 @@ export class WatchGroups {
     if (place === undefined) return;
     this.#places.delete(watcher);
     place.watch.receivers.delete(watcher);
+    place.watch.asking.delete(watcher);
     if (place.watch.receivers.size === 0) this.#close(place);
   }
 
   /** Requests the progress of the watcher's watch. It arrives as an empty batch. */
   requestProgress(watcher: PlacedWatcher): void {
-    this.#places.get(watcher)?.watch.requestProgress();
+    this.#places.get(watcher)?.watch.requestProgress(watcher);
   }
 
   #open(watcher: PlacedWatcher, group: string): void {
@@ -121,6 +122,7 @@ export class WatchGroups {
       other.receivers.add(receiver);
       this.#places.set(receiver, { watch: other, group });
     }
+    for (const receiver of watch.asking.keys()) other.requestProgress(receiver);
     this.#close({ watch, group });
   }
 

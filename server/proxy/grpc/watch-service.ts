@@ -16,7 +16,7 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import type { BidiCall, BidiListener, ServiceTable } from '../../rpc/grpc/types.ts';
 import { WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
-import { encodeEvents, type SharedBatch } from './shared-watch.ts';
+import { encodeEvents, NO_WATCH_ID, type SharedBatch } from './shared-watch.ts';
 import { failFrom, tokenOf } from './upstream.ts';
 import type { PlacedWatcher, WatchGroups } from './watch-groups.ts';
 
@@ -31,9 +31,6 @@ export function createWatchProxy(
     },
   };
 }
-
-/** Watch id of answers that belong to no watcher. */
-const NO_WATCH_ID = -1n;
 
 /** One client stream. */
 class WatchProxyCall implements BidiListener {

@@ -82,3 +82,33 @@ it('finds a watch to join behind many that begin in the future', async () => {
   }
   expect(rig.sources.length).toBeLessThan(35);
 });
+
+it('reports progress to those who ask, and again to one who asked after the request', async () => {
+  const rig = await WatchRig.running();
+  const members = await rig.arrive(3);
+  await rig.answerAll();
+  rig.groups.requestProgress(members[0]);
+  rig.groups.requestProgress(members[1]);
+  for (const revision of [11, 12, 13]) rig.sources[0].progress(revision);
+  await settle();
+  expect(members.map((member) => member.told.slice(1))).toEqual([
+    ['progress 11'],
+    ['progress 11', 'progress 12'],
+    [],
+  ]);
+});
+
+it('keeps a request for progress through a merge, and drops it when the watcher leaves', async () => {
+  const rig = await WatchRig.running();
+  const [merged, gone] = await rig.arrive(2, (i) => ({ token: `${i}` }));
+  await rig.answerAll((token) => token === '1');
+  rig.groups.requestProgress(merged);
+  rig.sources[1].create(10);
+  await settle();
+  expect(rig.sources[0].progressRequests).toBe(1);
+  rig.groups.requestProgress(gone);
+  rig.groups.leave(gone);
+  rig.sources[0].progress(11);
+  await settle();
+  expect([merged.told.slice(1), gone.told.slice(1)]).toEqual([['progress 11'], []]);
+});
