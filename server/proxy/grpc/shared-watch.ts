@@ -91,7 +91,7 @@ export class SharedWatch<Member extends Receiver> {
       progressNotify: true,
       fragment: true,
     });
-    this.settled = this.#begin();
+    this.settled = this.#begin(startRevision);
     void this.#run();
   }
 
@@ -132,10 +132,11 @@ export class SharedWatch<Member extends Receiver> {
     void this.#source.cancel();
   }
 
-  async #begin(): Promise<void> {
+  async #begin(startRevision: number): Promise<void> {
     try {
       const { header } = await this.#source.whenCreated();
-      this.#nextRevision = this.#source.nextRevision;
+      // The source's own position may already be past events that wait in its queue.
+      this.#nextRevision = startRevision || (header?.revision ?? 0) + 1;
       this.#isCurrent = !this.#isStopped && this.#nextRevision > (header?.revision ?? 0);
       for (const receiver of this.receivers) receiver.created(header, this.#nextRevision);
       if (!this.#isCurrent) this.requestProgress(this.first);

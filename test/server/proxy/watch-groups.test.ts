@@ -112,3 +112,12 @@ it('keeps a request for progress through a merge, and drops it when the watcher 
   await settle();
   expect([merged.told.slice(1), gone.told.slice(1)]).toEqual([['progress 11'], []]);
 });
+
+it('delivers an event that arrives together with the creation', async () => {
+  const rig = new WatchRig();
+  const members = await rig.arrive(1);
+  rig.sources[0].create(10);
+  rig.sources[0].event(11);
+  await settle();
+  expect(told(members)).toEqual(['created at 10, event 11']);
+});
