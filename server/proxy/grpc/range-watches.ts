@@ -6,9 +6,13 @@ import type { Receiver, SharedWatch } from './shared-watch.ts';
 export class RangeWatches<Member extends Receiver> {
   /** Including those that are not current. */
   count = 0;
-  /** The watch that new watchers wait for, until it is settled. */
-  opening: SharedWatch<Member> | undefined = undefined;
+  /** By start revision, the oldest watch that is not settled, and so has delivered nothing. */
+  readonly openings: Map<number, SharedWatch<Member>> = new Map();
   readonly current: Set<SharedWatch<Member>> = new Set();
+
+  endOpening(watch: SharedWatch<Member>): void {
+    if (this.openings.get(watch.startRevision) === watch) this.openings.delete(watch.startRevision);
+  }
 
   /** A watch that `accepts`, and that would miss nothing from its `startAt`. */
   find(

@@ -65,6 +65,8 @@ export interface SharedWatchOptions {
 export class SharedWatch<Member extends Receiver> {
   /** The watcher that opened the watch. It may have left since. */
   readonly first: Member;
+  /** 0 stands for now. */
+  readonly startRevision: number;
   readonly receivers: Set<Member>;
   /** Resolves when the cluster has created or rejected the watch. */
   readonly settled: Promise<void>;
@@ -72,7 +74,6 @@ export class SharedWatch<Member extends Receiver> {
   readonly asking: Map<Member, boolean> = new Map();
   readonly #options: SharedWatchOptions;
   readonly #source: Watcher;
-  #isSettled = false;
   #isCurrent = false;
   #isStopped = false;
   #nextRevision = 0;
@@ -82,6 +83,7 @@ export class SharedWatch<Member extends Receiver> {
     const { key, rangeEnd, nextRevision: startRevision, token } = first;
     this.#options = options;
     this.first = first;
+    this.startRevision = startRevision;
     this.receivers = new Set([first]);
     this.#source = options.client.watches.open(key, {
       ...(rangeEnd.length === 0 ? {} : { rangeEnd }),
@@ -91,12 +93,8 @@ export class SharedWatch<Member extends Receiver> {
       progressNotify: true,
       fragment: true,
     });
-    this.settled = this.#begin(startRevision);
+    this.settled = this.#begin();
     void this.#run();
-  }
-
-  get isSettled(): boolean {
-    return this.#isSettled;
   }
 
   /** True once the watch has caught up on historical events. */
@@ -132,18 +130,20 @@ export class SharedWatch<Member extends Receiver> {
     void this.#source.cancel();
   }
 
-  async #begin(startRevision: number): Promise<void> {
+  async #begin(): Promise<void> {
     try {
       const { header } = await this.#source.whenCreated();
       // The source's own position may already be past events that wait in its queue.
-      this.#nextRevision = startRevision || (header?.revision ?? 0) + 1;
+      this.#nextRevision = this.startRevision || (header?.revision ?? 0) + 1;
       this.#isCurrent = !this.#isStopped && this.#nextRevision > (header?.revision ?? 0);
       for (const receiver of this.receivers) receiver.created(header, this.#nextRevision);
-      if (!this.#isCurrent) this.requestProgress(this.first);
+      if (!this.#isCurrent) {
+        for (const receiver of this.receivers) this.asking.set(receiver, false);
+        this.#source.requestProgress();
+      }
     } catch {
       // The iteration in #run throws the same error and handles it.
     }
-    this.#isSettled = true;
     this.#options.onAdvanced();
   }
 

@@ -47,21 +47,26 @@ export class WatchGroups {
   }
 
   /** Attaches a watcher to an existing watch or opens a new one. */
-  async place(watcher: PlacedWatcher): Promise<void> {
+  async place(watcher: PlacedWatcher, isRetry = false): Promise<void> {
     const group = `${watcher.key.length} ${latin1(watcher.key)}${latin1(watcher.rangeEnd)}`;
     // Watchers created concurrently wait for the first one and join its watch.
-    const opening = this.#groups.get(group)?.opening;
-    if (opening?.isSettled === false) await opening.settled;
-    const joinable = this.#groups.get(group)?.find(() => watcher.nextRevision);
+    const opening = this.#groups.get(group)?.openings.get(watcher.nextRevision);
+    if (opening !== undefined) await opening.settled;
+    // If they resume, that watch has moved on, so they share the next. After a failure they do not,
+    // since each would get its error only in a round of its own.
+    const resumesWithOthers = opening !== undefined && watcher.nextRevision !== 0 && !isRetry;
+    const mayJoin = resumesWithOthers || this.#groups.get(group)?.find(() => watcher.nextRevision);
     // If the check fails, the watcher opens its own watch, which reports the error.
-    const header = joinable && (await this.#permissions.check(watcher, group));
+    const header = mayJoin ? await this.#permissions.check(watcher, group) : undefined;
     // A slow client's watchers are placed again when it catches up, even those that wait here.
     if (watcher.isClosed || this.#places.has(watcher)) return;
     if (header !== undefined) {
       // Events may have passed during the check. A watcher from now on then begins after them.
       const startAt = (watch: SharedWatch<PlacedWatcher>): number =>
         watcher.nextRevision || Math.max(header.revision, watch.passedRevision) + 1;
-      const watch = this.#groups.get(group)?.find(startAt);
+      const watches = this.#groups.get(group);
+      const next = resumesWithOthers ? watches?.openings.get(watcher.nextRevision) : undefined;
+      const watch = watches?.find(startAt) ?? next;
       if (watch !== undefined) {
         const start = startAt(watch);
         const revision = watcher.nextRevision === 0 ? start - 1 : header.revision;
@@ -95,14 +100,17 @@ export class WatchGroups {
         client,
         visible: keySpace === undefined ? (event) => event : (event) => visible(keySpace, event),
         onDelivered: () => metrics.eventsCoalescing.add(Math.max(watch.receivers.size - 1, 0)),
-        onAdvanced: () => this.#merge({ watch, group }),
+        onAdvanced: () => {
+          watches.endOpening(watch);
+          this.#merge({ watch, group });
+        },
         onFailed: (failure) => this.#onFailed({ watch, group }, failure),
       },
       watcher,
     );
     this.#places.set(watcher, { watch, group });
     const watches = this.#groups.get(group) ?? new RangeWatches();
-    if (watches.opening?.isSettled !== false) watches.opening = watch;
+    if (!watches.openings.has(watch.startRevision)) watches.openings.set(watch.startRevision, watch);
     watches.count++;
     this.#watchCount++;
     this.#groups.set(group, watches);
@@ -136,7 +144,7 @@ export class WatchGroups {
     for (const watcher of receivers) {
       this.#places.delete(watcher);
       if (watcher === place.watch.first) watcher.fail(failure);
-      else void this.place(watcher);
+      else void this.place(watcher, true);
     }
   }
 
@@ -146,7 +154,7 @@ export class WatchGroups {
     if (watches === undefined) return;
     this.#watchCount--;
     watches.current.delete(watch);
-    if (watches.opening === watch) watches.opening = undefined;
+    watches.endOpening(watch);
     if (--watches.count === 0) this.#groups.delete(group);
   }
 }

@@ -79,7 +79,8 @@ async function join(client: EtcdClient, writers: Writers, random: Prng): Promise
     const prefix = PREFIXES[random.below(PREFIXES.length)] ?? '';
     // Half of them begin now, and the others shortly before or after.
     const near = Math.max(writers.revision - 3 + random.below(12), 1);
-    const startRevision = random.below(2) === 0 ? 0 : near;
+    // Rounding makes several clients resume from the same revision.
+    const startRevision = random.below(2) === 0 ? 0 : near - ((near - 1) % random.between(1, 20));
     const watcher = client.watches.open(prefix, { prefix: true, startRevision });
     const { header } = await watcher.whenCreated();
     const start = startRevision || (header?.revision ?? 0) + 1;

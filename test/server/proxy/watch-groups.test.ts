@@ -121,3 +121,40 @@ it('delivers an event that arrives together with the creation', async () => {
   await settle();
   expect(told(members)).toEqual(['created at 10, event 11']);
 });
+
+/** A crowd that resumes from revision 5, most of which shares the last watch. */
+async function resumed(): Promise<{ rig: WatchRig; members: Member[] }> {
+  const rig = new WatchRig();
+  const members = await rig.arrive(CROWD, (i) => ({ start: 5, token: i === 7 ? 'bad' : '' }));
+  rig.sources[0].create(10);
+  rig.sources[0].event(5);
+  await settle();
+  await rig.answerAll((token) => token !== 'bad');
+  return { rig, members };
+}
+
+it('lets watchers that resume from one revision catch up together', async () => {
+  const { rig, members } = await resumed();
+  expect(rig.sources.map(({ token }) => token)).toEqual(['', '', 'bad']);
+  const [opener, refused] = [members[1], members[7]];
+  rig.groups.leave(opener);
+  rig.sources[1].create(10);
+  rig.sources[1].event(5);
+  rig.sources[1].progress(10);
+  await settle();
+  expect(told([opener, refused])).toEqual(['']);
+  expect(told(members.slice(8))).toEqual(['created at 10, event 5, progress 10']);
+});
+
+it('gives each of them a watch of its own when theirs fails', async () => {
+  const { rig, members } = await resumed();
+  for (let round = 0; round < 3; round++) {
+    for (const source of rig.sources.splice(0)) {
+      source.create(10);
+      source.fail();
+    }
+    await settle();
+    await rig.answerAll();
+  }
+  expect(members.filter((member) => member.told.at(-1) !== 'failed')).toEqual([]);
+});
