@@ -64,5 +64,11 @@ export const RANGES_AT_ONCE_MAX = 64;
  */
 export const PERMISSION_READS_MAX = 64;
 
+/**
+ * After this time such a read goes on without counting, so that a user who waits out a rate limit
+ * does not hold up the others. It is several times what a full round of reads takes.
+ */
+export const PERMISSION_TURN_MS = 250;
+
 /** Watches of one range that a watcher tries to join. Current ones merge, so few are usual. */
 export const WATCH_CANDIDATES_MAX = 8;

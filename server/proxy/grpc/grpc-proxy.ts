@@ -1,5 +1,6 @@
 // Assembles the gRPC proxy: its services and HTTP routes share one cluster client. etcd:
 // server/etcdmain/grpc_proxy.go newGRPCProxyServer.
+import { setTimeout as wait } from 'node:timers/promises';
 import type { EtcdClient } from '../../../client/client.ts';
 import { KeySpace } from '../../../client/key-space.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
@@ -81,7 +82,7 @@ export function createGrpcProxy(options: GrpcProxyOptions): GrpcProxy {
       leasing,
     }),
   );
-  grpc.register(createWatchProxy(new WatchGroups({ client, metrics, keySpace }), keySpace));
+  grpc.register(createWatchProxy(new WatchGroups({ client, metrics, keySpace, wait }), keySpace));
   grpc.register(createPassedOn(upstream, keySpace));
   grpc.register(createMemberList(upstream, advertised, () => registration?.entries ?? []));
   grpc.register(createHealthService(new HealthState()));

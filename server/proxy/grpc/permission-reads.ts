@@ -3,7 +3,7 @@
 // and range share one that still waits for its turn, and never one that was sent before they came.
 import type { EtcdClient } from '../../../client/client.ts';
 import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/rpc.ts';
-import { PERMISSION_READS_MAX } from '../limits.ts';
+import { PERMISSION_READS_MAX, PERMISSION_TURN_MS } from '../limits.ts';
 import type { KeyRange } from './leased-keys.ts';
 
 interface Reader extends KeyRange {
@@ -15,12 +15,14 @@ type Waiting = readonly [Reader, (header: ResponseHeader | undefined) => void];
 
 export class PermissionReads {
   readonly #client: EtcdClient;
+  readonly #wait: (ms: number) => Promise<void>;
   /** By token and range, the oldest first. */
   readonly #waiting: Map<string, Waiting[]> = new Map();
   #runningCount = 0;
 
-  constructor(client: EtcdClient) {
+  constructor(client: EtcdClient, wait: (ms: number) => Promise<void>) {
     this.#client = client;
+    this.#wait = wait;
   }
 
   /** Resolves with the header of the read, or with undefined if it failed for any reason. */
@@ -39,8 +41,10 @@ export class PermissionReads {
     for (const [id, waiting] of this.#waiting) {
       this.#waiting.delete(id);
       const [reader] = waiting.find(([{ isClosed }]) => !isClosed) ?? [];
-      const header = reader && (await this.#read(reader));
-      for (const [, resolve] of waiting) resolve(header);
+      const answered = Promise.resolve(reader && this.#read(reader)).then((header) => {
+        for (const [, resolve] of waiting) resolve(header);
+      });
+      await Promise.race([answered, this.#wait(PERMISSION_TURN_MS)]);
     }
     this.#runningCount--;
   }

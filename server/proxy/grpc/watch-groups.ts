@@ -26,6 +26,7 @@ export interface WatchGroupsDeps {
   readonly client: EtcdClient;
   readonly metrics: ProxyMetrics;
   readonly keySpace: KeySpace | undefined;
+  readonly wait: (ms: number) => Promise<void>;
 }
 
 interface Place {
@@ -42,7 +43,7 @@ export class WatchGroups {
 
   constructor(deps: WatchGroupsDeps) {
     this.#deps = deps;
-    this.#permissions = new PermissionReads(deps.client);
+    this.#permissions = new PermissionReads(deps.client, deps.wait);
     deps.metrics.watchersCoalescing.read = () => this.#places.size - this.#watchCount;
   }
 

@@ -36,6 +36,20 @@ it.each([1, CROWD])('admits nobody by a read that %i earlier watchers have begun
   expect([told(early), told(late)]).toEqual([['created at 10'], ['']]);
 });
 
+it('lets others pass reads that take long, and still uses their answers', async () => {
+  const rig = await WatchRig.running();
+  const slow = await rig.arrive(PERMISSION_READS_MAX, () => ({ token: 'limited' }));
+  const held = rig.reads.splice(0);
+  const others = await rig.arrive(1);
+  for (const fire of rig.timers.splice(0)) fire();
+  await settle();
+  await rig.answerAll();
+  expect([told(slow), told(others)]).toEqual([[''], ['created at 10']]);
+  for (const read of held) read.grant();
+  await settle();
+  expect(told(slow)).toEqual(['created at 10']);
+});
+
 it('sends no read for watchers that have left', async () => {
   const rig = await WatchRig.running();
   for (const member of await rig.arrive(CROWD, (i) => ({ token: `${i}` }))) member.isClosed = true;

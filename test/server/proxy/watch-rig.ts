@@ -110,6 +110,7 @@ export class WatchRig {
   readonly metrics = createProxyMetrics(new MetricRegistry());
   readonly groups: WatchGroups;
   readonly sources: Source[] = [];
+  readonly timers: (() => void)[] = [];
   /** Those without an answer yet, unless the test has answered them itself. */
   readonly reads: Read[] = [];
 
@@ -123,8 +124,9 @@ export class WatchRig {
       this.sources.push(new Source(options));
       return this.sources.at(-1);
     };
+    const wait = () => new Promise<void>((resolve) => this.timers.push(resolve));
     const client = { kv: { range }, watches: { open } };
-    this.groups = new WatchGroups({ client, metrics: this.metrics, keySpace: undefined });
+    this.groups = new WatchGroups({ client, metrics: this.metrics, keySpace: undefined, wait });
   }
 
   /** With one watcher whose watch is created. */
