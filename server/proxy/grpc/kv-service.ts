@@ -32,11 +32,11 @@ import {
   type TxnResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable, UnaryCall } from '../../rpc/grpc/types.ts';
-import type { KeyRange } from './leased-keys.ts';
 import type { Leasing } from './leasing.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import type { OrderedReads } from './ordered-reads.ts';
 import type { RangeCache } from './range-cache.ts';
+import type { KeyRange } from './range-index.ts';
 import type { ReadTurns } from './read-turns.ts';
 import { streaming } from './relay.ts';
 import { tokenOf, type Upstream, unaryHandler } from './upstream.ts';

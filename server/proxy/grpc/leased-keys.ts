@@ -7,11 +7,7 @@ import {
   LEASING_PAUSE_KEYS_MAX,
   LEASING_PAUSE_MS,
 } from '../limits.ts';
-
-export interface KeyRange {
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
-}
+import type { KeyRange } from './range-index.ts';
 
 /** The cluster's response for a key. */
 export interface LeasedAnswer {

@@ -32,7 +32,8 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
 import { CALLS_GRACE_MS, LEASING_TTL_SECONDS, REGISTER_RETRY_MS } from '../limits.ts';
-import { type KeyRange, type LeasedAnswer, LeasedKeys } from './leased-keys.ts';
+import { type LeasedAnswer, LeasedKeys } from './leased-keys.ts';
+import type { KeyRange } from './range-index.ts';
 import { tokenOf, type Upstream } from './upstream.ts';
 
 export interface LeasingOptions {

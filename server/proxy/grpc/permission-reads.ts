@@ -4,7 +4,7 @@
 import type { EtcdClient } from '../../../client/client.ts';
 import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/rpc.ts';
 import { PERMISSION_READS_MAX, PERMISSION_TURN_MS } from '../limits.ts';
-import type { KeyRange } from './leased-keys.ts';
+import type { KeyRange } from './range-index.ts';
 
 interface Reader extends KeyRange {
   readonly token: string;

@@ -3,10 +3,9 @@
 // bypass the proxy. Pure: the time is passed in. etcd: server/proxy/grpcproxy/cache, which shares
 // responses between callers and keeps them until a write.
 
-import { compareBytes } from '../../../lib/base/bytes.ts';
 import type { RangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
-import type { KeyRange } from './leased-keys.ts';
+import { type KeyRange, latin1, RangeIndex } from './range-index.ts';
 
 export interface CacheLimits {
   readonly entriesMax: number;
@@ -15,18 +14,15 @@ export interface CacheLimits {
 }
 
 interface Entry {
-  readonly id: string;
-  readonly range: KeyRange;
-  /** Only a compaction can change the response for a past revision. */
-  readonly revision: number;
+  readonly read: CachedRead;
   readonly bytes: Uint8Array;
   readonly storedMs: number;
 }
 
-/** A pending read. */
+/** A read that is pending, or whose response is cached. */
 export interface CachedRead {
   readonly id: string;
-  readonly request: RangeRequest;
+  readonly revision: number;
   /** A concurrent write touched its keys, and their order is unknown. */
   isStale: boolean;
 }
@@ -35,7 +31,8 @@ export class RangeCache {
   readonly #limits: CacheLimits;
   /** Least recently used first. */
   readonly #entries: Map<string, Entry> = new Map();
-  readonly #reads: Set<CachedRead> = new Set();
+  /** Pending and cached reads that a write can outdate. */
+  readonly #reads: RangeIndex<CachedRead> = new RangeIndex();
   #bytes = 0;
 
   constructor(limits: CacheLimits) {
@@ -48,37 +45,34 @@ export class RangeCache {
 
   /** The cached response, unless it has expired. */
   get(request: RangeRequest, token: string, nowMs: number): Uint8Array | undefined {
-    const entry = this.#entries.get(idOf(request, token));
+    const id = idOf(request, token);
+    const entry = this.#entries.get(id);
     if (entry === undefined) return undefined;
-    this.#entries.delete(entry.id);
     if (nowMs - entry.storedMs > this.#limits.ageMsMax) {
-      this.#bytes -= entry.bytes.length;
+      this.#remove(id);
       return undefined;
     }
-    this.#entries.set(entry.id, entry);
+    this.#entries.delete(id);
+    this.#entries.set(id, entry);
     return entry.bytes;
   }
 
   /** Call before sending the read, and always follow with `end`. */
   begin(request: RangeRequest, token: string): CachedRead {
-    const read = { id: idOf(request, token), request, isStale: false };
-    this.#reads.add(read);
+    const read = { id: idOf(request, token), revision: request.revision, isStale: false };
+    // Only a compaction can change the response for a past revision.
+    if (read.revision <= 0) this.#reads.add(request, read);
     return read;
   }
 
   /** Caches nothing if the read failed. */
   end(read: CachedRead, bytes: Uint8Array | undefined, nowMs: number): void {
-    this.#reads.delete(read);
-    if (bytes === undefined || read.isStale || bytes.length > this.#limits.bytesMax / 8) return;
+    if (bytes === undefined || read.isStale || bytes.length > this.#limits.bytesMax / 8) {
+      this.#reads.delete(read);
+      return;
+    }
     this.#remove(read.id);
-    const { id, request } = read;
-    this.#entries.set(id, {
-      id,
-      range: request,
-      revision: request.revision,
-      bytes,
-      storedMs: nowMs,
-    });
+    this.#entries.set(read.id, { read, bytes, storedMs: nowMs });
     this.#bytes += bytes.length;
     for (const oldest of this.#entries.keys()) {
       const isFull = this.#entries.size > this.#limits.entriesMax;
@@ -89,16 +83,17 @@ export class RangeCache {
 
   /** Call after every write, whether or not it succeeded. */
   invalidate(written: KeyRange): void {
-    for (const { id, range, revision } of this.#entries.values()) {
-      if (revision === 0 && overlaps(range, written)) this.#remove(id);
+    for (const read of this.#reads.overlapping(written)) {
+      read.isStale = true;
+      this.#reads.delete(read);
+      this.#remove(read.id);
     }
-    for (const read of this.#reads) if (overlaps(read.request, written)) read.isStale = true;
   }
 
   /** Evicts compacted revisions, so that the cluster rejects reads of them. */
   compact(revision: number): void {
-    for (const entry of this.#entries.values()) {
-      if (entry.revision > 0 && entry.revision < revision) this.#remove(entry.id);
+    for (const { read } of this.#entries.values()) {
+      if (read.revision > 0 && read.revision < revision) this.#remove(read.id);
     }
   }
 
@@ -106,6 +101,7 @@ export class RangeCache {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
     this.#entries.delete(id);
+    this.#reads.delete(entry.read);
     this.#bytes -= entry.bytes.length;
   }
 }
@@ -113,16 +109,5 @@ export class RangeCache {
 /** A linearizable answer is good for serializable reads too. */
 function idOf(request: RangeRequest, token: string): string {
   const bytes = encodeRangeRequest({ ...request, serializable: true });
-  return `${token}\n${Buffer.from(bytes).toString('latin1')}`;
-}
-
-function overlaps(one: KeyRange, other: KeyRange): boolean {
-  return endsAfter(one, other.key) && endsAfter(other, one.key);
-}
-
-/** True unless the range ends before `key`. An empty end stands for the key alone. */
-function endsAfter({ key: first, rangeEnd }: KeyRange, key: Uint8Array): boolean {
-  if (rangeEnd.length === 0) return compareBytes(key, first) <= 0;
-  if (rangeEnd.length === 1 && rangeEnd[0] === 0) return true;
-  return compareBytes(key, rangeEnd) < 0;
+  return `${token}\n${latin1(bytes)}`;
 }

@@ -7,6 +7,7 @@ import type { KeySpace } from '../../../client/key-space.ts';
 import type { Event } from '../../../lib/proto/gen/kv.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import { PermissionReads } from './permission-reads.ts';
+import { latin1 } from './range-index.ts';
 import { RangeWatches } from './range-watches.ts';
 import { type Receiver, SharedWatch } from './shared-watch.ts';
 
@@ -158,10 +159,6 @@ export class WatchGroups {
     watches.endOpening(watch);
     if (--watches.count === 0) this.#groups.delete(group);
   }
-}
-
-function latin1(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('latin1');
 }
 
 function visible(keySpace: KeySpace, { type, kv, prevKv }: Event): Event {
