@@ -1,13 +1,13 @@
 // Tracks the keys leased by this proxy and their cached responses. A response is cached only if no
 // write started or finished and no revocation arrived during the read. Pure: the time is passed in.
-import { compareBytes } from '../../../lib/base/bytes.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import {
   LEASED_ANSWER_BYTES_MAX,
   LEASED_KEYS_MAX,
   LEASING_PAUSE_KEYS_MAX,
   LEASING_PAUSE_MS,
 } from '../limits.ts';
-import type { KeyRange } from './range-index.ts';
+import { type KeyRange, latin1, RangeIndex } from './range-index.ts';
 
 /** The cluster's response for a key. */
 export interface LeasedAnswer {
@@ -19,7 +19,6 @@ export interface LeasedAnswer {
 }
 
 interface LeasedKey {
-  readonly key: Uint8Array;
   readonly revision: number;
   answer: LeasedAnswer | undefined;
   /** Writes in progress. */
@@ -38,18 +37,20 @@ export interface LeaseAttempt {
 
 export class LeasedKeys {
   readonly #keys: Map<string, LeasedKey> = new Map();
-  readonly #attempts: Set<LeaseAttempt> = new Set();
+  #index: RangeIndex<LeasedKey> = new RangeIndex();
+  /** By key. */
+  readonly #attempts: Map<string, Set<LeaseAttempt>> = new Map();
   /** When other proxies revoked each key, oldest first. */
   readonly #revokedMs: Map<string, number> = new Map();
 
   answer(key: Uint8Array, token: string): Uint8Array | undefined {
-    const answer = this.#keys.get(idOf(key))?.answer;
+    const answer = this.#keys.get(latin1(key))?.answer;
     return answer?.token === token ? answer.bytes : undefined;
   }
 
   /** False for a while after a revocation, so frequent writers need not revoke every time. */
   mayLease(key: Uint8Array, nowMs: number): boolean {
-    const id = idOf(key);
+    const id = latin1(key);
     if (this.#keys.has(id)) return true;
     const isPaused =
       nowMs - (this.#revokedMs.get(id) ?? Number.NEGATIVE_INFINITY) < LEASING_PAUSE_MS;
@@ -58,25 +59,26 @@ export class LeasedKeys {
 
   /** Call before sending the read, and always follow with `end`. */
   begin(key: Uint8Array): LeaseAttempt {
-    const id = idOf(key);
+    const id = latin1(key);
     const changeCount = this.#keys.get(id)?.changeCount ?? 0;
     const attempt = { id, changeCount, isRevoked: false };
-    this.#attempts.add(attempt);
+    this.#attempts.set(id, (this.#attempts.get(id) ?? new Set()).add(attempt));
     return attempt;
   }
 
   /** Caches nothing if the read failed. */
   end(attempt: LeaseAttempt, key: Uint8Array, answer: LeasedAnswer | undefined): void {
-    this.#attempts.delete(attempt);
+    const attempts = this.#attempts.get(attempt.id);
+    if (attempts?.delete(attempt) && attempts.size === 0) this.#attempts.delete(attempt.id);
     if (answer === undefined || answer.revision === 0 || attempt.isRevoked) return;
     const { revision } = answer;
     const leased = this.#keys.get(attempt.id) ?? {
-      key,
       revision,
       answer: undefined,
       writeCount: 0,
       changeCount: 0,
     };
+    if (!this.#keys.has(attempt.id)) this.#index.add({ key, rangeEnd: EMPTY_BYTES }, leased);
     this.#keys.set(attempt.id, leased);
     const isCurrent = leased.writeCount === 0 && leased.changeCount === attempt.changeCount;
     if (isCurrent && answer.bytes.length <= LEASED_ANSWER_BYTES_MAX) leased.answer = answer;
@@ -84,7 +86,7 @@ export class LeasedKeys {
 
   /** Stops serving the ranges locally until the returned function is called. */
   beginWrite(ranges: readonly KeyRange[]): () => void {
-    const touched = ranges.flatMap((range) => this.#within(range));
+    const touched = ranges.flatMap((range) => this.#index.overlapping(range));
     for (const leased of touched) {
       leased.answer = undefined;
       leased.writeCount++;
@@ -100,21 +102,22 @@ export class LeasedKeys {
 
   /** Revision of our ownership entry, or 0 if we do not own the key. */
   revisionOf(key: Uint8Array): number {
-    return this.#keys.get(idOf(key))?.revision ?? 0;
+    return this.#keys.get(latin1(key))?.revision ?? 0;
   }
 
   /** Drops the key if its entry, deleted or about to be, was created at or before `revision`. */
   remove(key: Uint8Array, revision: number): void {
-    const id = idOf(key);
-    for (const attempt of this.#attempts) if (attempt.id === id) attempt.isRevoked = true;
-    if ((this.#keys.get(id)?.revision ?? Number.POSITIVE_INFINITY) <= revision) {
-      this.#keys.delete(id);
-    }
+    const id = latin1(key);
+    this.#revoke(id);
+    const leased = this.#keys.get(id);
+    if (leased === undefined || leased.revision > revision) return;
+    this.#keys.delete(id);
+    this.#index.delete(leased);
   }
 
   /** Suspends leasing of a key that another proxy has requested. */
   pause(key: Uint8Array, nowMs: number): void {
-    const id = idOf(key);
+    const id = latin1(key);
     this.#revokedMs.delete(id);
     this.#revokedMs.set(id, nowMs);
     for (const [oldest, revokedMs] of this.#revokedMs) {
@@ -126,22 +129,12 @@ export class LeasedKeys {
 
   clear(): void {
     this.#keys.clear();
-    for (const attempt of this.#attempts) attempt.isRevoked = true;
+    this.#index = new RangeIndex();
+    for (const id of this.#attempts.keys()) this.#revoke(id);
   }
 
-  #within({ key, rangeEnd }: KeyRange): readonly LeasedKey[] {
-    if (rangeEnd.length === 0) {
-      const leased = this.#keys.get(idOf(key));
-      return leased === undefined ? [] : [leased];
-    }
-    const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
-    return [...this.#keys.values()].filter(
-      (leased) =>
-        compareBytes(leased.key, key) >= 0 && (isOpen || compareBytes(leased.key, rangeEnd) < 0),
-    );
+  #revoke(id: string): void {
+    for (const attempt of this.#attempts.get(id) ?? []) attempt.isRevoked = true;
+    this.#attempts.delete(id);
   }
-}
-
-function idOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
 }
