@@ -35,3 +35,6 @@ export const REPLACE_WAIT_MS = 1000;
 
 /** A member that refuses clients does so at once. */
 export const REFUSAL_PROBE_MS = 1000;
+
+/** How much of a response `get` decodes and prints at a time. Its objects then die young. */
+export const PRINTED_PART_BYTES: number = 64 * 1024;

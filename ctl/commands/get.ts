@@ -5,9 +5,11 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
-import type { RangeResponse, SortTarget } from '../../lib/proto/gen/rpc.ts';
-import { type Session, withSession } from '../global-flags.ts';
+import type { SortTarget } from '../../lib/proto/gen/rpc.ts';
+import { withSession } from '../global-flags.ts';
 import { getPrinter, valuesPrinter } from '../print/keys.ts';
+import { showParts } from '../print/range-parts.ts';
+import { getParts } from './get-parts.ts';
 
 const FLAGS: readonly FlagSpec[] = [
   {
@@ -88,9 +90,9 @@ export interface GetRequest {
 
 async function run(invocation: Invocation): Promise<void> {
   const { flags } = invocation;
-  const request = getRequest(invocation);
+  const { key, options } = getRequest(invocation);
   await withSession(invocation, async (session) => {
-    const response = await getResponse(session, request, flags.bool('stream'));
+    const response = await getParts(session, key, options, flags.bool('stream'));
     const { display } = session;
     if (flags.bool('count-only') && display.format !== 'fields') {
       throw badArgs('--count-only is only for `--write-out=fields`');
@@ -99,7 +101,7 @@ async function run(invocation: Invocation): Promise<void> {
     if (valueOnly && display.format !== 'simple') {
       throw badArgs('print-value-only is only for `--write-out=simple`');
     }
-    display.show(valueOnly ? valuesPrinter : getPrinter, response);
+    await showParts(display, valueOnly ? valuesPrinter : getPrinter, response);
   });
 }
 
@@ -170,21 +172,4 @@ function choice<Value>(values: Readonly<Record<string, Value>>, text: string, wh
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined) throw new ExitError(Exit.badFeature, `bad ${what} ${text}`);
   return value;
-}
-
-async function getResponse(
-  { client, timeout }: Session,
-  { key, options }: GetRequest,
-  stream: boolean,
-): Promise<RangeResponse> {
-  if (!stream) return await client.kv.get(key, { ...options, ...timeout });
-  const parts: RangeResponse[] = [];
-  for await (const part of client.kv.getStream(key, { ...options, ...timeout })) parts.push(part);
-  const last = parts.at(-1);
-  return {
-    header: last?.header,
-    kvs: parts.flatMap((part) => part.kvs),
-    more: last?.more ?? false,
-    count: last?.count ?? 0,
-  };
 }

@@ -14,18 +14,18 @@ export type Format = (typeof FORMATS)[number];
 
 export class Display {
   readonly format: Format;
-  readonly #isHex: boolean;
+  readonly isHex: boolean;
 
   constructor(flags: FlagSet) {
     const format = FORMATS.find((one) => one === flags.text('write-out'));
     if (format === undefined) throw new ExitError(Exit.badFeature, 'unsupported output format');
     this.format = format;
-    this.#isHex = flags.bool('hex');
+    this.isHex = flags.bool('hex');
   }
 
   /** Throws ExitError if the response does not support the format. */
   show<Answer>(printer: Printer<Answer>, answer: Answer): void {
-    const isHex = this.#isHex;
+    const { isHex } = this;
     switch (this.format) {
       case 'simple':
         if (printer.problems !== undefined) writeError(printer.problems(answer));

@@ -1,5 +1,6 @@
 // Writes JSON as Go's encoding/json does: 64-bit integers as numbers, bytes in base64, and <, > and
 // & escaped.
+import { asBuffer } from '../../client/printable.ts';
 
 export type Json =
   | string
@@ -17,21 +18,28 @@ export interface JsonObject {
   readonly [name: string]: Json;
 }
 
+/** Needs no escapes, like the names of members. */
+const PLAIN = /^\w*$/;
+
 export function jsonText(value: Json): string {
   if (value === null || value === undefined) return 'null';
   if (typeof value === 'string') return stringText(value);
   if (typeof value !== 'object') return String(value);
-  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`;
+  if (value instanceof Uint8Array) return `"${asBuffer(value).toString('base64')}"`;
   if (isList(value)) return `[${value.map(jsonText).join(',')}]`;
-  const members = Object.entries(value)
-    .filter(([, member]) => member !== undefined)
-    .map(([name, member]) => `${stringText(name)}:${jsonText(member)}`);
-  return `{${members.join(',')}}`;
+  let text = '';
+  for (const name in value) {
+    const member = value[name];
+    if (member !== undefined) text += `${text && ','}${stringText(name)}:${jsonText(member)}`;
+  }
+  return `{${text}}`;
 }
 
 /** Go's omitempty: leaves out zeros, empty texts, bytes and lists. */
 export function withoutEmpty(value: JsonObject): JsonObject {
-  return Object.fromEntries(Object.entries(value).filter(([, member]) => !isEmpty(member)));
+  const kept: Record<string, Json> = {};
+  for (const name in value) if (!isEmpty(value[name])) kept[name] = value[name];
+  return kept;
 }
 
 function isEmpty(value: Json): boolean {
@@ -46,6 +54,7 @@ function isList(value: readonly Json[] | JsonObject): value is readonly Json[] {
 }
 
 function stringText(text: string): string {
+  if (PLAIN.test(text)) return `"${text}"`;
   return JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (char) => {
     const code = char.charCodeAt(0).toString(16).padStart(4, '0');
     return `\\u${code}`;

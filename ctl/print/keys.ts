@@ -160,7 +160,11 @@ function shown(bytes: Uint8Array, isHex: boolean): Piece {
   return isHex ? escapedHex(bytes) : bytes;
 }
 
-function kvFields(prefix: string, kv: KeyValue | undefined, isHex: boolean): readonly string[] {
+export function kvFields(
+  prefix: string,
+  kv: KeyValue | undefined,
+  isHex: boolean,
+): readonly string[] {
   return [
     field(`${prefix}Key`, quoted(kv?.key ?? '')),
     field(`${prefix}CreateRevision`, kv?.createRevision ?? 0),
@@ -171,7 +175,7 @@ function kvFields(prefix: string, kv: KeyValue | undefined, isHex: boolean): rea
   ];
 }
 
-function kvJson(kv: KeyValue | undefined): JsonObject | undefined {
+export function kvJson(kv: KeyValue | undefined): JsonObject | undefined {
   if (kv === undefined) return undefined;
   return withoutEmpty({
     key: kv.key,
