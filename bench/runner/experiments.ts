@@ -4,6 +4,7 @@
 import type { CallKind } from '../calls/call-kind.ts';
 import { runCallCosts } from '../calls/experiment.ts';
 import { CLUSTER_LOAD_EXPERIMENTS } from '../cluster-load/experiments.ts';
+import { runCrowd } from '../crowd/experiment.ts';
 import { runKubernetes } from '../kubernetes/experiment.ts';
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
@@ -288,6 +289,14 @@ export const EXPERIMENTS: readonly Experiment[] = [
     about: 'leader of three killed at 20 000 puts/s, SIZE times a round',
     size: 20,
     run: runFailovers,
+  },
+  {
+    row: 'crowd',
+    section: CHANGES,
+    about: 'leader of three killed and restarted under SIZE clients with a lease and a watcher',
+    size: 10_000,
+    isPublishedWhole: true,
+    run: runCrowd,
   },
   {
     row: 'hand-over',
