@@ -1,6 +1,6 @@
 // A worker that puts one key after another at the endpoint in its `workerData`. It has its own
-// thread, so that the crowd's clients do not delay it. It posts a message after its first put. To any
-// message it answers with its longest put in milliseconds, and ends.
+// thread, so that the crowd's clients do not delay it. It posts a message after its first put. To
+// any message it answers with its longest put in milliseconds, and ends.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';

@@ -1,5 +1,5 @@
-// One client of a crowd. It renews a lease and watches a key of its own, each on its own stream, and
-// opens these again after a failure, as clientv3 does.
+// One client of a crowd. It renews a lease and watches a key of its own, each on its own stream,
+// and opens these again after a failure, as clientv3 does.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as rpc from '../../lib/proto/gen/rpc.ts';

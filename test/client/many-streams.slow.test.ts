@@ -2,9 +2,9 @@
 // Method: more streams of renewals through a gRPC proxy than its member allows on one connection. A
 // failure means that the proxy stops serving everybody at some number of sessions.
 import { expect, it, onTestFinished } from 'vitest';
-import { CHANNEL_CALLS_MAX } from '../../client/limits.ts';
 import { Connection } from '../../bench/load/connection.ts';
 import { Path } from '../../bench/load/task.ts';
+import { CHANNEL_CALLS_MAX } from '../../client/limits.ts';
 import { encodeLeaseKeepAliveRequest } from '../../lib/proto/gen/rpc.ts';
 import { Proxies } from '../support/grpc-proxy.ts';
 import { ServerProcess } from '../support/server-process.ts';

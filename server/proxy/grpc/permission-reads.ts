@@ -1,6 +1,7 @@
-// Asks the cluster whether a watcher may read its keys, with a minimal read as the caller, which the
-// cluster rejects if it would reject the watch. Few reads run at once. Watchers with the same token
-// and range share one that still waits for its turn, and never one that was sent before they came.
+// Asks the cluster whether a watcher may read its keys, with a minimal read as the caller, which
+// the cluster rejects if it would reject the watch. Few reads run at once. Watchers with the same
+// token and range share one that still waits for its turn, and never one that was sent before they
+// came.
 import type { EtcdClient } from '../../../client/client.ts';
 import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/rpc.ts';
 import { PERMISSION_READS_MAX, PERMISSION_TURN_MS } from '../limits.ts';

@@ -1,5 +1,5 @@
-// Finds the key ranges that overlap a given one, without looking at the others. It is a treap in the
-// order of the ranges' starts, in which each node knows the furthest end below it. Pure.
+// Finds the key ranges that overlap a given one, without looking at the others. It is a treap in
+// the order of the ranges' starts, in which each node knows the furthest end below it. Pure.
 import { Prng } from '../../../lib/base/prng.ts';
 
 export interface KeyRange {

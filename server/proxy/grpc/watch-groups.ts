@@ -112,7 +112,8 @@ export class WatchGroups {
     );
     this.#places.set(watcher, { watch, group });
     const watches = this.#groups.get(group) ?? new RangeWatches();
-    if (!watches.openings.has(watch.startRevision)) watches.openings.set(watch.startRevision, watch);
+    if (!watches.openings.has(watch.startRevision))
+      watches.openings.set(watch.startRevision, watch);
     watches.count++;
     this.#watchCount++;
     this.#groups.set(group, watches);

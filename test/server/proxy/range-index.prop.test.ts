@@ -46,24 +46,36 @@ it.each(seedsOr(1, 5))('finds the ranges that overlap, seed %i', (seed) => {
   }
 });
 
-it.each(seedsOr(1, 5))('caches a read until a write after its start touches it, seed %i', (seed) => {
-  const random = new Prng(seed);
-  const cache = new RangeCache({ entriesMax: 10_000, bytesMax: 1e6, ageMsMax: 1 });
-  const reads = [];
-  for (let step = 0; step < 200; step++) {
-    const range = draw(random);
-    const [request, token] = [createRangeRequest(range), `${random.below(2)}`];
-    const id = `${token} ${range.key.toString('hex')} ${range.rangeEnd.toString('hex')}`;
-    reads.push({ id, range, request, token, pending: cache.begin(request, token), isValid: true });
-    for (const read of reads.filter(({ pending }) => pending && random.chance(0.3))) {
-      cache.end(read.pending, Buffer.of(1), 0);
-      read.pending = undefined;
+it.each(seedsOr(1, 5))(
+  'caches a read until a write after its start touches it, seed %i',
+  (seed) => {
+    const random = new Prng(seed);
+    const cache = new RangeCache({ entriesMax: 10_000, bytesMax: 1e6, ageMsMax: 1 });
+    const reads = [];
+    for (let step = 0; step < 200; step++) {
+      const range = draw(random);
+      const [request, token] = [createRangeRequest(range), `${random.below(2)}`];
+      const id = `${token} ${range.key.toString('hex')} ${range.rangeEnd.toString('hex')}`;
+      reads.push({
+        id,
+        range,
+        request,
+        token,
+        pending: cache.begin(request, token),
+        isValid: true,
+      });
+      for (const read of reads.filter(({ pending }) => pending && random.chance(0.3))) {
+        cache.end(read.pending, Buffer.of(1), 0);
+        read.pending = undefined;
+      }
+      const written = draw(random);
+      cache.invalidate(written);
+      for (const read of reads) read.isValid &&= !overlaps(read.range, written);
+      const due = new Set(
+        reads.flatMap(({ id, isValid, pending }) => (isValid && !pending ? id : [])),
+      );
+      const cached = reads.filter((read) => cache.get(read.request, read.token, 0) !== undefined);
+      expect(new Set(cached.map(({ id }) => id))).toEqual(due);
     }
-    const written = draw(random);
-    cache.invalidate(written);
-    for (const read of reads) read.isValid &&= !overlaps(read.range, written);
-    const due = new Set(reads.flatMap(({ id, isValid, pending }) => (isValid && !pending ? id : [])));
-    const cached = reads.filter((read) => cache.get(read.request, read.token, 0) !== undefined);
-    expect(new Set(cached.map(({ id }) => id))).toEqual(due);
-  }
-});
+  },
+);

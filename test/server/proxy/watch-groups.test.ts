@@ -19,22 +19,27 @@ it('admits nobody by a read with another token', async () => {
   expect(await rig.answerAll((token) => token === 'good')).toBe(PERMISSION_READS_MAX + 2);
   rig.sources[0].event(11);
   await settle();
-  expect(told(members.filter(({ token }) => token === 'good'))).toEqual(['created at 10, event 11']);
+  expect(told(members.filter(({ token }) => token === 'good'))).toEqual([
+    'created at 10, event 11',
+  ]);
   expect(told(members.filter(({ token }) => token === 'bad'))).toEqual(['']);
   expect(rig.sources.slice(1).map(({ token }) => token)).toEqual(Array(CROWD / 2).fill('bad'));
 });
 
-it.each([1, CROWD])('admits nobody by a read that %i earlier watchers have begun', async (count) => {
-  const rig = await WatchRig.running();
-  const early = await rig.arrive(count);
-  if (count > 1) await rig.answer();
-  const begun = rig.reads.splice(0);
-  const late = await rig.arrive(CROWD);
-  for (const read of begun) read.grant();
-  await settle();
-  await rig.answerAll(() => false);
-  expect([told(early), told(late)]).toEqual([['created at 10'], ['']]);
-});
+it.each([1, CROWD])(
+  'admits nobody by a read that %i earlier watchers have begun',
+  async (count) => {
+    const rig = await WatchRig.running();
+    const early = await rig.arrive(count);
+    if (count > 1) await rig.answer();
+    const begun = rig.reads.splice(0);
+    const late = await rig.arrive(CROWD);
+    for (const read of begun) read.grant();
+    await settle();
+    await rig.answerAll(() => false);
+    expect([told(early), told(late)]).toEqual([['created at 10'], ['']]);
+  },
+);
 
 it('lets others pass reads that take long, and still uses their answers', async () => {
   const rig = await WatchRig.running();

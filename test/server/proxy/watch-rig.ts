@@ -39,7 +39,9 @@ export class Source {
   }
 
   event(revision: number): void {
-    this.#push(revision, { events: [createEvent({ kv: createKeyValue({ modRevision: revision }) })] });
+    this.#push(revision, {
+      events: [createEvent({ kv: createKeyValue({ modRevision: revision }) })],
+    });
   }
 
   /** The answer to a request for progress. */
@@ -70,7 +72,9 @@ export class Source {
 
   #push(revision: number, fields: object): void {
     this.nextRevision = revision + 1;
-    this.#queue.push(createWatchResponse({ header: createResponseHeader({ revision }), ...fields }));
+    this.#queue.push(
+      createWatchResponse({ header: createResponseHeader({ revision }), ...fields }),
+    );
   }
 }
 
@@ -118,7 +122,11 @@ export class WatchRig {
     const range = (_request: unknown, { token }) =>
       new Promise((resolve, reject) => {
         const header = createResponseHeader({ revision: this.revision });
-        this.reads.push({ token, grant: () => resolve({ header }), refuse: () => reject(new Error()) });
+        this.reads.push({
+          token,
+          grant: () => resolve({ header }),
+          refuse: () => reject(new Error()),
+        });
       });
     const open = (_key: unknown, options) => {
       this.sources.push(new Source(options));
