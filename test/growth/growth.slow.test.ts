@@ -7,10 +7,11 @@
 import { expect, it } from 'vitest';
 import type { Axis } from './axis.ts';
 import { LEASE_AXES } from './leases.ts';
+import { PROXY_AXES } from './proxy.ts';
 import { USER_AXES } from './users.ts';
 import { WATCHER_AXES } from './watchers.ts';
 
-const AXES: readonly Axis[] = [...WATCHER_AXES, ...LEASE_AXES, ...USER_AXES];
+const AXES: readonly Axis[] = [...WATCHER_AXES, ...LEASE_AXES, ...USER_AXES, ...PROXY_AXES];
 
 for (const { name, n, cost } of AXES) {
   it(name, async () => {
