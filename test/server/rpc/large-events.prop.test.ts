@@ -1,5 +1,5 @@
-// Goal: large events that are sent in parts have the bytes of the generated encoder, and keep little
-// more memory than they are charged with. A failure means a response that no client can read.
+// Goal: large events that are sent in parts have the bytes of the generated encoder, and keep
+// little more memory than they are charged with. A failure means an unreadable response.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encodeEventParts, writeWatchResult } from '../../../lib/proto/hot.ts';
