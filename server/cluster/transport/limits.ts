@@ -58,10 +58,7 @@ export const SNAPSHOT_RETRY_GROWTH = 3;
 /** A snapshot that was refused for this long is tried, since its size is only an estimate. */
 export const SNAPSHOT_REVIEW_MS = 900_000;
 
-/**
- * The same before the first attempt, since the receiver may compress what the leader does not. Also
- * if the leader announces no size: only an attempt then shows that its store has shrunk.
- */
+/** The same if the leader announces no size. Only an attempt shows that its store has shrunk. */
 export const UNPROVEN_SNAPSHOT_REVIEW_MS = 60_000;
 
 /**

@@ -1,6 +1,5 @@
-// Decides whether a member has room for a snapshot, before any of it is written. It goes by the
-// size that the leader announces, and by the last attempt that ran out of space. Both may mislead,
-// so a refusal that lasts is reviewed with a real attempt.
+// Decides whether a snapshot that has run out of space is worth another attempt. The first is never
+// refused, because the member may store the snapshot in less space than the leader announces.
 
 import {
   SNAPSHOT_GAIN_FRACTION,
@@ -28,15 +27,14 @@ export class SnapshotRoom {
     // A leader that is refused asks again within seconds, so this is another snapshot.
     if (nowMs - this.#askedMs > UNPROVEN_SNAPSHOT_REVIEW_MS) this.#forgetRefusal();
     this.#askedMs = nowMs;
-    const { sizeBytes, freeBytes } = sizes;
-    const seemsToFit = (sizeBytes ?? 0) <= freeBytes;
-    if (seemsToFit && this.#hasGained(sizes)) {
+    if (this.#hasGained(sizes)) {
       this.#refusedSinceMs = undefined;
       return true;
     }
     this.#refusedSinceMs ??= nowMs;
-    const isUnproven = sizeBytes === undefined || this.#failureCount === 0;
-    const reviewMs = isUnproven ? UNPROVEN_SNAPSHOT_REVIEW_MS : SNAPSHOT_REVIEW_MS;
+    const { sizeBytes, freeBytes } = sizes;
+    const seemsToFit = (sizeBytes ?? 0) <= freeBytes;
+    const reviewMs = sizeBytes === undefined ? UNPROVEN_SNAPSHOT_REVIEW_MS : SNAPSHOT_REVIEW_MS;
     const retryMs = SNAPSHOT_RETRY_MS * SNAPSHOT_RETRY_GROWTH ** (this.#failureCount - 1);
     return nowMs - this.#refusedSinceMs >= (seemsToFit ? Math.min(retryMs, reviewMs) : reviewMs);
   }

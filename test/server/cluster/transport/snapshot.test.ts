@@ -246,13 +246,18 @@ describe('a snapshot that does not fit', () => {
     return { a, b, disk, send };
   }
 
-  it('is not exported until there is room, and then in the form that fits', async () => {
-    const { a, b, send } = await pair(true, 1000);
-    expect([await send(999), await send(999)]).toEqual([false, false]);
-    expect([a.snapshots.opened, b.snapshots.received, a.raft.unreachable]).toEqual([[], [], []]);
+  it('is not exported again until there is room, and then in the form that fits', async () => {
+    const { a, disk, send } = await pair(true, 1000);
+    disk.isFull = true;
+    expect(await send(900)).toBe(false);
+    const unreachable = [...a.raft.unreachable];
+    expect([await send(900), await send(900)]).toEqual([false, false]);
+    expect([a.snapshots.opened, a.raft.unreachable]).toEqual([[false], unreachable]);
     expect(a.snapshots.peerRoom.get(2n)).toBe(false);
+    disk.isFull = false;
     expect([await send(1000), await send(2000)]).toEqual([true, true]);
-    expect([a.snapshots.opened, a.snapshots.peerRoom.get(2n)]).toEqual([[false, true], true]);
+    expect(a.snapshots.opened).toEqual([false, false, true]);
+    expect(a.snapshots.peerRoom.get(2n)).toBe(true);
   });
 
   it.each([
@@ -286,11 +291,12 @@ describe('a snapshot that does not fit', () => {
     }
   });
 
-  it('is first tried after a minute, since this member may store it in less space', () => {
+  it('is tried at once, and with each gain, since this member may store it in less space', () => {
     const room = new SnapshotRoom();
-    let second = 0;
-    while (!room.takes({ sizeBytes: 2000, freeBytes: 1000 }, 1000 * second)) second++;
-    expect(second).toBe(60);
+    expect(room.takes({ sizeBytes: 2000, freeBytes: 500 }, 0)).toBe(true);
+    room.ranOut({ sizeBytes: 2000, freeBytes: 500 }, 1);
+    expect(room.takes({ sizeBytes: 2000, freeBytes: 500 }, 2)).toBe(false);
+    expect(room.takes({ sizeBytes: 2000, freeBytes: 1000 }, 3)).toBe(true);
   });
 
   it('is tried again at once when the store has shrunk', () => {
