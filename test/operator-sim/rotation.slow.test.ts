@@ -54,6 +54,8 @@ function play(seed: number, isTold: boolean): readonly string[] {
       world.files.check();
       const diesAfter = prng.chance(0.1) ? { diesAfter: prng.below(4) } : {};
       reconcile(world, trace, { interference: { failureChance: 0, ...diesAfter }, ageRounds: 0 });
+      // After a rollback, 0.6.0 would wait without end for a time that it cannot parse.
+      expect(Date.parse(world.api.cluster?.status?.caRotation?.since ?? '2000')).not.toBeNaN();
     }
     annotate(world, undefined);
     settle(world, trace);

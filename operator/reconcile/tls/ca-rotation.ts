@@ -43,13 +43,16 @@ import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
 
 export interface Rotation {
   readonly phase: RotationPhase;
-  /** Empty while a rotation starts over, until the Secrets trust the CA that clients must load. */
+  /** STARTING_OVER in a rotation that starts over, until the Secrets trust its new CA. */
   readonly since: string;
   /** What the next step waits for. */
   readonly waitsFor: string;
   /** The user aborted the rotation: both CAs remain trusted, and it does not advance. */
   readonly isAborted: boolean;
 }
+
+/** A time rather than an empty text, for which 0.6.0 would wait without end after a rollback. */
+export const STARTING_OVER = '1970-01-01T00:00:00Z';
 
 const WRITTEN = 'Secrets to be written';
 
@@ -62,6 +65,7 @@ export function isBeforeJoin({ cluster, members }: ClusterView): boolean {
 export function rotationOf(view: ClusterView): Rotation | undefined {
   if (isBeforeJoin(view)) return undefined;
   const before = view.cluster.status?.caRotation;
+  const started = (before?.since !== STARTING_OVER && before?.since) || undefined;
   const sides = sidesOf(view);
   const isLacking = some(sides, ({ wanted }, { trusted }) =>
     wanted.some((print) => !trusted.includes(print)),
@@ -76,8 +80,8 @@ export function rotationOf(view: ClusterView): Rotation | undefined {
     view.cluster.metadata.annotations?.[ANNOTATION_ROTATE_CA] === ROTATION_ABORTED;
   const at = (phase: RotationPhase, waitsFor = WRITTEN): Rotation => {
     const isStartingOver = before !== undefined && phase === 'Overlap' && isLacking;
-    const stored = before?.phase === phase ? before.since : '';
-    const since = isStartingOver ? '' : stored || formatTime(view.nowMs);
+    const stored = before?.phase === phase ? started : undefined;
+    const since = isStartingOver ? STARTING_OVER : (stored ?? formatTime(view.nowMs));
     return { phase, since, waitsFor, isAborted };
   };
   // The source would not trust certificates of a new CA.
@@ -90,7 +94,7 @@ export function rotationOf(view: ClusterView): Rotation | undefined {
   // The only remnant of an earlier rotation is an unused CA that is still trusted.
   if (before === undefined) return at('Reissue');
   if (before.phase === 'Overlap') {
-    const held = whyNotTrusted(view, sides) ?? whyNotReloaded(view, before.since);
+    const held = whyNotTrusted(view, sides) ?? whyNotReloaded(view, started);
     return held === undefined ? at('Reissue') : at('Overlap', held);
   }
   if (isOld) return at('Reissue');

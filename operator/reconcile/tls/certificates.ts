@@ -30,7 +30,7 @@ import { wantedAuthorities } from '../view/authorities.ts';
 import { RENEWED_AT_FRACTION } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { hasLost, isBeforeJoin, type Rotation, rotationOf } from './ca-rotation.ts';
+import { hasLost, isBeforeJoin, type Rotation, rotationOf, STARTING_OVER } from './ca-rotation.ts';
 import { isForeignRequest, problemWithRequest } from './cert-manager.ts';
 import { whyStillOpen } from './encryption.ts';
 
@@ -115,7 +115,8 @@ function changeOf(
   if (wanted.some((print) => !seen.trusted.includes(print))) {
     // Once it is trusted, only the status shows that a rotation has started over. That is stored
     // first, or the new CA could sign before anybody has loaded it.
-    if (rotation?.since === '' && view.cluster.status?.caRotation?.since !== '') return undefined;
+    const stored = view.cluster.status?.caRotation?.since;
+    if (rotation?.since === STARTING_OVER && stored !== STARTING_OVER) return undefined;
     return { why: 'trusts a new CA', isTrustOnly: true };
   }
   if (rotation?.isAborted === true && rotation.phase === 'Retire' && hasLost(seen)) {
