@@ -40,10 +40,13 @@ export class Workplace {
     ];
   }
 
+  get isInPod(): boolean {
+    return process.env['KUBERNETES_SERVICE_HOST'] !== undefined;
+  }
+
   /** In a Pod of another Kubernetes cluster, the same names may lead to other members. */
   get canCallMembersByName(): boolean {
-    const isInPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined;
-    return isInPod && !this.#connection.isToAnotherCluster();
+    return this.isInPod && !this.#connection.isToAnotherCluster();
   }
 
   /** Says once where changes go. */

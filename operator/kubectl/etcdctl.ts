@@ -12,7 +12,7 @@ import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.t
 import { adminsOf, callsAsRoot, ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { callerSecretOf, encryptionOf } from '../api/tls.ts';
-import { listAt, recordAt, textAt } from '../kube/decode.ts';
+import { type Json, listAt, recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
@@ -129,19 +129,30 @@ export async function runEtcdctlAtLeader(
   });
 }
 
-/**
- * Undefined if no endpoint is the leader. etcdctl prints responding endpoints even if others fail.
- */
-async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
+/** etcdctl prints responding endpoints even if others fail. */
+async function endpointStatuses(environment: Environment): Promise<readonly Json[]> {
   const args = [...process.execArgv, ETCDCTL, 'endpoint', 'status', '--write-out=json'];
   const env = { ...process.env, ...environment };
   const printed = await new Promise<string>((resolve) => {
     execFile(process.execPath, args, { env }, (_error, stdout) => resolve(stdout));
   });
-  if (!printed.startsWith('[')) return undefined;
+  if (!printed.startsWith('[')) return [];
   // IDs have 64 bits, more than a number holds.
-  const answers: unknown = JSON.parse(printed.replace(/("(?:member_id|leader)":)(\d+)/g, '$1"$2"'));
-  const leader = listAt({ answers }, 'answers').find((answer) => {
+  const quoted = printed.replace(/("(?:cluster_id|member_id|leader)":)(\d+)/g, '$1"$2"');
+  return listAt({ answers: JSON.parse(quoted) }, 'answers');
+}
+
+/** Whether some endpoints answer, and all of those belong to the cluster with this ID. */
+async function leadToCluster(environment: Environment, clusterID: string): Promise<boolean> {
+  const ids = (await endpointStatuses(environment)).map((answer) =>
+    BigInt(textAt(recordAt(answer, 'Status', 'header'), 'cluster_id') ?? 0),
+  );
+  return ids.length > 0 && ids.every((id) => id.toString(16) === clusterID.replace(/^0+/, ''));
+}
+
+/** Undefined if no endpoint is the leader. */
+async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
+  const leader = (await endpointStatuses(environment)).find((answer) => {
     const id = textAt(recordAt(answer, 'Status', 'header'), 'member_id');
     return id !== undefined && id === textAt(recordAt(answer, 'Status'), 'leader');
   });
@@ -162,11 +173,14 @@ async function within(
   let exitCode: number;
   try {
     const credentials = await credentialsFor(workplace, cluster, directory);
-    const { addresses, close } = await waysTo(workplace, cluster, members);
     const scheme = encryptionOf(cluster).includes('client') ? 'https' : 'http';
-    const endpoints = addresses.map((address) => `${scheme}://${address}`).join(',');
+    const environmentFor = (hosts: readonly string[]): Environment => ({
+      ...credentials,
+      ETCDCTL_ENDPOINTS: hosts.map((host) => `${scheme}://${host}`).join(','),
+    });
+    const { addresses, close } = await waysTo(workplace, cluster, members, environmentFor);
     try {
-      exitCode = await use({ ...credentials, ETCDCTL_ENDPOINTS: endpoints }, directory);
+      exitCode = await use(environmentFor(addresses), directory);
     } finally {
       close();
     }
@@ -184,20 +198,25 @@ function healthyVoters({ status }: EtcdCluster): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Uses the members' own addresses inside a Pod, and port forwarding elsewhere. */
+/**
+ * Uses the members' own addresses inside a Pod, and port forwarding elsewhere. A kubeconfig with
+ * another authority may lead to the Pod's own cluster through a proxy, which the members' ID shows.
+ */
 async function waysTo(
-  { kubectlFlags, canCallMembersByName }: Workplace,
+  { kubectlFlags, isInPod, canCallMembersByName }: Workplace,
   { metadata, status = {} }: EtcdCluster,
   members: readonly string[],
+  environmentFor: (hosts: readonly string[]) => Environment,
 ): Promise<{ readonly addresses: readonly string[]; readonly close: () => void }> {
-  const { endpoints = [] } = status;
+  const { endpoints = [], clusterID } = status;
   if (members.length === 0) {
     throw new ExitError(Exit.badConnection, `no member of ${metadata.name} is healthy`);
   }
-  if (canCallMembersByName) {
-    return { addresses: endpoints.map((url) => new URL(url).host), close: () => undefined };
-  }
-  return await forwardPorts(kubectlFlags, members);
+  const addresses = endpoints.map((url) => new URL(url).host);
+  const isOwn =
+    canCallMembersByName ||
+    (isInPod && !!clusterID && (await leadToCluster(environmentFor(addresses), clusterID)));
+  return isOwn ? { addresses, close: () => undefined } : await forwardPorts(kubectlFlags, members);
 }
 
 async function credentialsFor(
