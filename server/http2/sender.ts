@@ -27,7 +27,7 @@ import {
 } from './limits.ts';
 import { type QueueHost, SendQueue } from './send-queue.ts';
 import { Body, type Stream, type StreamSender } from './stream.ts';
-import type { ConnectionOptions, HeaderField, JoinedBytes } from './types.ts';
+import type { ConnectionOptions, HeaderField } from './types.ts';
 import { stopWaiting, WaitingList } from './waiting-list.ts';
 
 export interface SenderOwner {
@@ -172,14 +172,14 @@ export class Sender implements StreamSender, QueueHost {
       if (endStream && !stream.closed) this.#endLocal(stream);
       return true;
     }
-    const parts = [copyRange(prefix, 0, prefix.length), bytes];
-    return this.#queueMessage(stream, parts, bytes.length, endStream);
-  }
-
-  sendJoined(stream: Stream, prefix: Uint8Array, { parts, sizeBytes }: JoinedBytes): boolean {
-    if (!takesBody(stream)) return true;
-    const all = [copyRange(prefix, 0, prefix.length), ...parts];
-    return this.#queueMessage(stream, all, sizeBytes, false);
+    if (this.#isOverQueueLimit(bytes.length)) {
+      this.#owner.onExcess(stream, 'too many unread responses', true);
+      return true;
+    }
+    if (endStream) stream.advance(Body.ending);
+    this.#enqueue(stream, [copyRange(prefix, 0, prefix.length), bytes]);
+    const { pool, client } = this.#responses;
+    return acceptsMore(stream, pool.hasRoom(client) ? STREAM_QUEUE_HIGH_BYTES : 0);
   }
 
   sendParts(stream: Stream, parts: readonly Uint8Array[]): boolean {
@@ -337,22 +337,6 @@ export class Sender implements StreamSender, QueueHost {
     if (this.#queuedBytes > this.#queuedBytesMax) return true;
     if (sizeBytes < QUEUED_BODY_BYTES_MIN || !pool.isOverdrawn) return false;
     return 2 * pool.bytesOf(client) >= pool.limitBytes;
-  }
-
-  #queueMessage(
-    stream: Stream,
-    parts: readonly Uint8Array[],
-    sizeBytes: number,
-    endStream: boolean,
-  ): boolean {
-    if (this.#isOverQueueLimit(sizeBytes)) {
-      this.#owner.onExcess(stream, 'too many unread responses', true);
-      return true;
-    }
-    if (endStream) stream.advance(Body.ending);
-    this.#enqueue(stream, parts);
-    const { pool, client } = this.#responses;
-    return acceptsMore(stream, pool.hasRoom(client) ? STREAM_QUEUE_HIGH_BYTES : 0);
   }
 
   #enqueue(stream: Stream, parts: readonly Uint8Array[]): void {

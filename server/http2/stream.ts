@@ -12,7 +12,7 @@
 import { broken } from '../../lib/base/assert.ts';
 import { ReceiveWindow } from './flow-control.ts';
 import type { SendQueue } from './send-queue.ts';
-import type { HeaderField, JoinedBytes, ServerStream, StreamEvents } from './types.ts';
+import type { HeaderField, ServerStream, StreamEvents } from './types.ts';
 import type { WaitingLink } from './waiting-list.ts';
 
 /** The side of the connection that streams send through. */
@@ -20,7 +20,6 @@ export interface StreamSender {
   sendHeaders(stream: Stream, fields: readonly HeaderField[], endStream: boolean): void;
   sendData(stream: Stream, bytes: Uint8Array, endStream: boolean): boolean;
   sendPrefixed(stream: Stream, prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean;
-  sendJoined(stream: Stream, prefix: Uint8Array, bytes: JoinedBytes): boolean;
   sendParts(stream: Stream, parts: readonly Uint8Array[]): boolean;
   sendTrailers(stream: Stream, fields: readonly HeaderField[]): void;
   sendUnary(
@@ -148,10 +147,6 @@ export class Stream implements ServerStream {
 
   sendPrefixed(prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean {
     return this.#sender.sendPrefixed(this, prefix, bytes, endStream);
-  }
-
-  sendJoined(prefix: Uint8Array, bytes: JoinedBytes): boolean {
-    return this.#sender.sendJoined(this, prefix, bytes);
   }
 
   sendParts(parts: readonly Uint8Array[]): boolean {

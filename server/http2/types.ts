@@ -87,8 +87,6 @@ export interface ServerStream {
    * unchanged by the caller.
    */
   sendPrefixed(prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean;
-  /** Like sendPrefixed, for a message whose parts stay where they are until they are framed. */
-  sendJoined(prefix: Uint8Array, bytes: JoinedBytes): boolean;
   /**
    * Like sendData for the next parts of a message that is produced while it is sent. They share
    * frames, and are not dropped for lack of memory. Returns false if any of them has to wait.
@@ -151,10 +149,4 @@ export interface ConnectionOptions {
   readonly spread?: number;
   /** The pool and the client that queued responses are charged to. */
   readonly responses?: { readonly pool: MemoryPool; readonly client: Client };
-}
-
-/** The bytes of a whole message, in parts that are never modified. */
-export interface JoinedBytes {
-  readonly parts: readonly Uint8Array[];
-  readonly sizeBytes: number;
 }

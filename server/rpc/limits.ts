@@ -148,6 +148,3 @@ export const TRACE_INTERVAL_MS = 1000;
 
 /** A key in a trace is cut to this; it is more than Kubernetes' usual ones. */
 export const TRACED_KEY_BYTES_MAX = 256;
-
-/** Events of this mean size are not copied into a response, since each would need a buffer. */
-export const LARGE_EVENT_BYTES_MIN = 8192;

@@ -11,12 +11,10 @@ import {
   writeWatchResult,
 } from '../../lib/proto/hot.ts';
 import { sizeBytes } from '../../lib/proto/writer.ts';
-import type { JoinedBytes } from '../http2/types.ts';
 import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { EventSpan, StreamedEvents } from '../mvcc/streamed-events.ts';
 import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
 import type { BidiCall, MessageEncoder } from './grpc/types.ts';
-import { EVENT_OVERHEAD_BYTES, joinLargeEvents } from './large-events.ts';
 import { EVENTS_PER_PIECE, RESPONSE_ROWS_AT_ONCE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { PAUSE, type Pieces } from './response-pieces.ts';
@@ -26,6 +24,9 @@ import { PAUSE, type Pieces } from './response-pieces.ts';
  * flag.
  */
 const RESPONSE_OVERHEAD_BYTES = 64;
+
+/** Tag and length of an event inside a response, at most. */
+const EVENT_OVERHEAD_BYTES = 6;
 
 /** The events [from, to) of a list, and the bytes they take in a response. */
 interface Span {
@@ -87,7 +88,6 @@ export class EventSender {
   readonly #prepared: WeakMap<readonly WatchEvent[], EncodedList> = new WeakMap();
   /** The last small response: the hub serves the watchers of a range one after the other. */
   #last: { response: WatchResponse; list: EncodedList; bytes: Uint8Array } | undefined = undefined;
-  #lastLarge: { events: readonly WatchEvent[]; bytes: JoinedBytes } | undefined = undefined;
 
   /** From `fragmentBytes` on a response is split for clients that asked for fragments. */
   constructor(header: ResponseHeaderWriter, fragmentBytes: number) {
@@ -104,8 +104,6 @@ export class EventSender {
   /** False when the call has no room for more. */
   send(call: BidiCall, response: WatchResponse): boolean {
     const last = this.#last?.response.events === response.events ? this.#last : undefined;
-    const large = last === undefined ? this.#largeEventsOf(response.events) : undefined;
-    if (large !== undefined) return this.#sendJoined(call, response, large);
     if (last !== undefined && hasSameHead(last.response, response)) {
       return call.sendBytes(last.bytes);
     }
@@ -134,21 +132,6 @@ export class EventSender {
       if (!call.send(this.#streamedEncoder, { head, streamed, span, pin })) hasRoom = false;
     }
     return hasRoom;
-  }
-
-  #largeEventsOf(events: readonly WatchEvent[]): JoinedBytes | undefined {
-    if (this.#lastLarge?.events === events) return this.#lastLarge.bytes;
-    const bytes = joinLargeEvents(events, this.fragmentBytes);
-    if (bytes !== undefined) this.#lastLarge = { events, bytes };
-    return bytes;
-  }
-
-  #sendJoined(call: BidiCall, { watchId, revision }: WatchResponse, events: JoinedBytes): boolean {
-    const message = { ...NO_EVENTS, watchId, revision, fragment: false };
-    const head = allocateBytes(this.#encoder.sizeBytes(message));
-    this.#encoder.write(message, head, 0);
-    const sizeBytes = head.length + events.sizeBytes;
-    return call.sendJoined({ parts: [head, ...events.parts], sizeBytes });
   }
 
   #sendLarge(call: BidiCall, response: WatchResponse, list: EncodedList): boolean {

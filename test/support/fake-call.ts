@@ -1,7 +1,6 @@
 // Calls without a connection. The test acts as the client, and the service's answers are recorded.
 
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
-import type { JoinedBytes } from '../../server/http2/types.ts';
 import { encodeMessage } from '../../server/rpc/grpc/server-call.ts';
 import type {
   BidiCall,
@@ -116,10 +115,6 @@ abstract class FakeSending extends FakeCall {
 
   send<T>(encoder: MessageEncoder<T>, value: T): boolean {
     return this.sendBytes(encodeMessage(encoder, value));
-  }
-
-  sendJoined({ parts }: JoinedBytes): boolean {
-    return this.sendBytes(Buffer.concat(parts));
   }
 
   sendBytes(bytes: Uint8Array): boolean {

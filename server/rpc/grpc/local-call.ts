@@ -10,7 +10,7 @@ import { Hold, type Holder } from '../../../lib/base/memory-pool.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
-import { ErrorCode, type HeaderField, type JoinedBytes } from '../../http2/types.ts';
+import { ErrorCode, type HeaderField } from '../../http2/types.ts';
 import type { CallClient, CallHost, CallStream, SessionServer } from './host.ts';
 import {
   LOCAL_HELD_BYTES_MIN,
@@ -161,12 +161,6 @@ export class LocalCall implements CallStream, CallHost, Holder {
     if (bytes.length === sizeBytes) return this.#tell(bytes);
     this.#messageBytes = sizeBytes;
     return true;
-  }
-
-  sendJoined(_prefix: Uint8Array, { parts, sizeBytes }: JoinedBytes): boolean {
-    if (this.closed) return false;
-    noteBuffers(sizeBytes);
-    return this.#tell(Buffer.concat(parts, sizeBytes));
   }
 
   sendTrailers(fields: readonly HeaderField[]): void {

@@ -13,7 +13,7 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { constantFields } from '../../http2/hpack-field.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
-import type { HeaderField, JoinedBytes, RequestHead, StreamEvents } from '../../http2/types.ts';
+import type { HeaderField, RequestHead, StreamEvents } from '../../http2/types.ts';
 import type { Upload } from '../../http2/upload.ts';
 import { NOT_IN_WHEEL, type TimedCall } from './deadline-wheel.ts';
 import { isRefusal, openMessage } from './decompress.ts';
@@ -312,7 +312,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   protected sendPrefix(sizeBytes: number): boolean {
-    this.#beginMessage(sizeBytes);
+    this.countSent(sizeBytes);
+    if (!this.headersSent) this.stream.sendHeaders(PLAIN_HEADERS, false);
+    this.headersSent = true;
     return this.stream.sendPrefixed(prefixOf(sizeBytes), EMPTY_BYTES, false);
   }
 
@@ -385,23 +387,12 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   sendBytes(bytes: Uint8Array): boolean {
     if (this.finished || !this.isSendable(bytes.length)) return false;
     if (this.feed !== undefined) return this.#sendLater(() => this.sendBytes(bytes));
-    this.#beginMessage(bytes.length);
+    this.countSent(bytes.length);
+    if (!this.headersSent) {
+      this.headersSent = true;
+      this.stream.sendHeaders(PLAIN_HEADERS, false);
+    }
     return this.stream.sendPrefixed(prefixOf(bytes.length), bytes, false);
-  }
-
-  /** Streams only: sends a message that is encoded in parts. */
-  sendJoined(bytes: JoinedBytes): boolean {
-    if (this.finished || !this.isSendable(bytes.sizeBytes)) return false;
-    if (this.feed !== undefined) return this.#sendLater(() => this.sendJoined(bytes));
-    this.#beginMessage(bytes.sizeBytes);
-    return this.stream.sendJoined(prefixOf(bytes.sizeBytes), bytes);
-  }
-
-  #beginMessage(sizeBytes: number): void {
-    this.countSent(sizeBytes);
-    if (this.headersSent) return;
-    this.headersSent = true;
-    this.stream.sendHeaders(PLAIN_HEADERS, false);
   }
 
   #sendLater(task: () => unknown): false {

@@ -4,7 +4,6 @@
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Hold } from '../../../lib/base/memory-pool.ts';
-import type { JoinedBytes } from '../../http2/types.ts';
 
 /** The remote end of a connection. One object per connection. */
 export interface GrpcPeer {
@@ -219,8 +218,6 @@ export interface SendingCall extends GrpcCall {
    * buffer.
    */
   sendBytes(bytes: Uint8Array): boolean;
-  /** Like `sendBytes`, without first copying the parts into one buffer. */
-  sendJoined(bytes: JoinedBytes): boolean;
   /** Ends the call with OK after all queued messages. */
   end(): void;
 }
