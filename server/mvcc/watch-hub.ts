@@ -20,6 +20,7 @@ import {
   NOTIFIED_PAIRS_MAX,
   OWED_VALUE_BYTES_MIN,
   RESUMPTION_RECORDS,
+  STALLED_BATCHES_MAX,
 } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
@@ -61,6 +62,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   #held: HeldEvents | undefined = undefined;
   /** The size of the events that the batch of entries has caused, each counted once. */
   #batchBytes = 0;
+  /** The batches since the last slice of catching up. */
+  #stalledBatches = 0;
   // Reused by every transaction.
   readonly #matched: RangePlace[] = [];
   readonly #touched: RangePlace[] = [];
@@ -131,6 +134,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   /** One slice of catching up; true when there is more to do. */
   step(): boolean {
+    this.#stalledBatches = 0;
     return this.#source.isReady && this.#catchUp.step();
   }
 
@@ -166,6 +170,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
   together<T>(write: () => T): T {
     this.#mayHold = true;
     this.#batchBytes = 0;
+    this.#stalledBatches++;
     const result = write();
     this.#mayHold = false;
     this.#deliverHeld();
@@ -295,6 +300,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   /** Counts the events that slow watchers will have to read, with previous values of equal size. */
   #countOwed(changes: TxnChanges): void {
+    if (this.#stalledBatches > STALLED_BATCHES_MAX) return;
     for (let i = 0; i < changes.count && !this.isBatchFull; i++) {
       const { length } = changes.valueOf(i);
       if (length >= OWED_VALUE_BYTES_MIN && this.#catchUp.watches(changes.keyOf(i))) {

@@ -9,7 +9,7 @@ import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryApplier } from './entry-applier.ts';
-import { APPLY_SLICE_MS } from './limits.ts';
+import { APPLY_SLICE_MS, APPLY_WAIT_FRACTION } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { SlowRequests } from './slow-requests.ts';
 
@@ -34,6 +34,8 @@ export class ApplyQueue {
   #isHeld = false;
   #isTurnPlanned = false;
   #isStopped = false;
+  /** The end of the last slice, if that left entries waiting. */
+  #pausedMs: number | undefined = undefined;
   /** The entry being applied in steps, and its start time. */
   #begun: Entry | undefined = undefined;
   #begunMs = 0;
@@ -118,15 +120,18 @@ export class ApplyQueue {
     metrics.applySeconds.observe(tookMs / 1000);
     const outcome = this.#entries.takeLastOutcome();
     if (tookMs > slow.warningMs) slow.applied(entries.slice(0, next), outcome, tookMs);
+    this.#pausedMs = next < entries.length ? startMs + tookMs : undefined;
     if (next < entries.length) this.#waitAt(entries, next, startMs);
   }
 
   /** Returns the position of the first unapplied entry. */
   #applySlice(entries: readonly Entry[], startMs: number): number {
+    const { clock, watchHub } = this.#deps;
+    const dueMs = APPLY_WAIT_FRACTION * (startMs - (this.#pausedMs ?? startMs));
     let next = this.#entries.apply(entries, 0);
     while (next < entries.length && !this.#entries.isBusy) {
-      if (this.#deps.clock.monotonicMs() - startMs >= APPLY_SLICE_MS) break;
-      if (this.#deps.watchHub.isBatchFull) break;
+      const tookMs = clock.monotonicMs() - startMs;
+      if (tookMs >= APPLY_SLICE_MS || (watchHub.isBatchFull && tookMs >= dueMs)) break;
       next = this.#entries.apply(entries, next);
     }
     return next;

@@ -22,6 +22,12 @@ export const APPLY_BYTES_MAX: number = 64 * 1024;
 export const APPLY_SLICE_MS = 10;
 
 /**
+ * Events end a slice only once it has had this part of the time for which its entries waited. They
+ * would otherwise pile up beside other work that makes turns long, such as costly reads.
+ */
+export const APPLY_WAIT_FRACTION: number = 1 / 4;
+
+/**
  * Entries per store batch. Committing this many small entries blocks the event loop for 0.1 to 0.2
  * ms, a negligible cost per entry.
  */

@@ -61,24 +61,43 @@ it('never sets aside a watcher that takes its events in each turn', () => {
   expect(sink.eventCount).toBe(PODS);
 });
 
-it('does not outrun a watcher that is behind, and does not wait for it', () => {
+it('does not outrun a watcher that is catching up', () => {
   const { world, sink, burst, run, drain } = watched();
-  sink.queuedBytes = Infinity;
-  const counts = run(burst());
-  expect([sink.eventCount, world.store.stats.slowWatchers]).toEqual([0, 1]);
-  expect(Math.max(...counts)).toBeLessThan(30);
-  expect(Math.min(...counts.slice(0, -1))).toBeGreaterThan(15);
-  for (let turn = 0; turn < PODS && sink.eventCount < PODS; turn++) {
+  const catchUp = () => {
     drain();
     world.store.watchHub.step();
-  }
-  expect(sink.eventCount).toBe(PODS);
+  };
+  sink.queuedBytes = Infinity;
+  run(burst());
+  catchUp();
+  expect(Math.max(...run(burst(), catchUp))).toBeLessThan(30);
+  expect([sink.eventCount, world.store.stats.slowWatchers]).toEqual([2 * PODS, 0]);
+});
+
+it('is not slowed by a watcher that has stopped reading', () => {
+  const { world, sink, burst, run } = watched();
+  sink.queuedBytes = Infinity;
+  run(burst());
+  expect([world.store.stats.slowWatchers, run(burst())]).toEqual([1, [PODS]]);
+});
+
+it('takes its whole slice when other work makes the turns long', () => {
+  const { world, burst, run, drain } = watched();
+  const counts = run(burst(), () => {
+    drain();
+    // A look at the clock stands for the other work.
+    world.time.lookMs = 100;
+    world.time.monotonicMs();
+    world.time.lookMs = 0;
+  });
+  expect(counts).toHaveLength(2);
 });
 
 it('applies writes that nobody watches at once, also beside a slow watcher', () => {
-  const { sink, burst, run } = watched();
+  const { world, sink, burst, run } = watched();
   expect(run(burst('other/'))).toEqual([PODS]);
   sink.queuedBytes = Infinity;
   run(burst());
+  world.store.watchHub.step();
   expect(run(burst('other/'))).toEqual([PODS]);
 });
