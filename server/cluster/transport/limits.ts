@@ -58,7 +58,10 @@ export const SNAPSHOT_RETRY_GROWTH = 3;
 /** A snapshot that was refused for this long is tried, since its size is only an estimate. */
 export const SNAPSHOT_REVIEW_MS = 900_000;
 
-/** The same if the leader announces no size. Only an attempt shows that its store has shrunk. */
+/**
+ * The same if the leader announces no size: only an attempt shows that its store has shrunk. Also
+ * the first pause for a size that seems too large.
+ */
 export const UNPROVEN_SNAPSHOT_REVIEW_MS = 60_000;
 
 /**

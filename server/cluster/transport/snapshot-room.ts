@@ -27,16 +27,19 @@ export class SnapshotRoom {
     // A leader that is refused asks again within seconds, so this is another snapshot.
     if (nowMs - this.#askedMs > UNPROVEN_SNAPSHOT_REVIEW_MS) this.#forgetRefusal();
     this.#askedMs = nowMs;
+    const { sizeBytes, freeBytes } = sizes;
+    // Another program may have taken space during the attempt. Its return is a gain.
+    if (freeBytes < (this.#failed?.freeBytes ?? 0))
+      this.#failed = { sizeBytes: this.#failed?.sizeBytes, freeBytes };
     if (this.#hasGained(sizes)) {
       this.#refusedSinceMs = undefined;
       return true;
     }
     this.#refusedSinceMs ??= nowMs;
-    const { sizeBytes, freeBytes } = sizes;
-    const seemsToFit = (sizeBytes ?? 0) <= freeBytes;
+    const firstMs = (sizeBytes ?? 0) <= freeBytes ? SNAPSHOT_RETRY_MS : UNPROVEN_SNAPSHOT_REVIEW_MS;
+    const retryMs = firstMs * SNAPSHOT_RETRY_GROWTH ** (this.#failureCount - 1);
     const reviewMs = sizeBytes === undefined ? UNPROVEN_SNAPSHOT_REVIEW_MS : SNAPSHOT_REVIEW_MS;
-    const retryMs = SNAPSHOT_RETRY_MS * SNAPSHOT_RETRY_GROWTH ** (this.#failureCount - 1);
-    return nowMs - this.#refusedSinceMs >= (seemsToFit ? Math.min(retryMs, reviewMs) : reviewMs);
+    return nowMs - this.#refusedSinceMs >= Math.min(retryMs, reviewMs);
   }
 
   /** An attempt that began with these sizes has run out of space. */

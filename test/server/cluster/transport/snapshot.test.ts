@@ -273,7 +273,7 @@ describe('a snapshot that does not fit', () => {
   });
 
   it.each([
-    [2000, [900, 900]],
+    [2000, [60, 180, 540, 900]],
     [500, [10, 30, 90, 270, 810, 900]],
     [undefined, [10, 30, 60, 60]],
   ])('of size %s is tried after %j s of refusals', (sizeBytes, pauses) => {
@@ -297,6 +297,13 @@ describe('a snapshot that does not fit', () => {
     room.ranOut({ sizeBytes: 2000, freeBytes: 500 }, 1);
     expect(room.takes({ sizeBytes: 2000, freeBytes: 500 }, 2)).toBe(false);
     expect(room.takes({ sizeBytes: 2000, freeBytes: 1000 }, 3)).toBe(true);
+  });
+
+  it('is tried again at once when another program returns the space that it took', () => {
+    const room = new SnapshotRoom();
+    room.ranOut({ sizeBytes: 2000, freeBytes: 1000 }, 0);
+    expect(room.takes({ sizeBytes: 2000, freeBytes: 100 }, 1000)).toBe(false);
+    expect(room.takes({ sizeBytes: 2000, freeBytes: 1000 }, 2000)).toBe(true);
   });
 
   it('is tried again at once when the store has shrunk', () => {
