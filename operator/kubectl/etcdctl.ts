@@ -3,6 +3,7 @@
 // the process exits.
 
 import { execFile, spawn } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, extname, join } from 'node:path';
@@ -19,6 +20,9 @@ import type { Workplace } from './command-context.ts';
 import { forwardPorts } from './port-forwards.ts';
 
 type Environment = Readonly<Record<string, string>>;
+
+/** Returns an exit code. `isByName` is false for forwarded ports. */
+type Use = (environment: Environment, directory: string, isByName: boolean) => Promise<number>;
 
 /** The etcdctl that ships with this program. */
 const ETCDCTL: string = join(
@@ -45,7 +49,7 @@ export const runCommand: Command = command(
     const own = rest.includes('--') ? rest.slice(0, rest.indexOf('--')) : rest;
     const at = own.findIndex((word) => /^--cluster(=true)?$/.test(word));
     if (at < 0 || workplace.canCallMembersByName) await runEtcdctl(workplace, cluster, rest);
-    else await runOnAll(workplace, cluster, rest.toSpliced(at, 1));
+    else await runOnAll(workplace, cluster, rest, at);
   },
 );
 
@@ -57,14 +61,20 @@ async function runOnAll(
   workplace: Workplace,
   cluster: EtcdCluster,
   args: readonly string[],
+  flagAt: number,
 ): Promise<void> {
   const listed = (cluster.status?.members ?? []).filter(({ role }) => role !== 'None');
   const names = (isAnswering: boolean): readonly string[] =>
     listed.filter(({ version }) => (version !== undefined) === isAnswering).map(({ name }) => name);
-  const words = [...process.execArgv, ETCDCTL, ...args];
-  await within(workplace, cluster, (env) => exitCodeOf(process.execPath, words, env), names(true));
-  if (names(false).length > 0)
-    throw new ExitError(Exit.error, `left out, as they do not answer: ${names(false).join(', ')}`);
+  let missing = names(false);
+  const run: Use = (environment, _directory, isByName) => {
+    if (isByName) missing = [];
+    const words = [...process.execArgv, ETCDCTL, ...(isByName ? args : args.toSpliced(flagAt, 1))];
+    return exitCodeOf(process.execPath, words, environment);
+  };
+  await within(workplace, cluster, run, names(true));
+  if (missing.length > 0)
+    throw new ExitError(Exit.error, `left out, as they do not answer: ${missing.join(', ')}`);
 }
 
 export const shellCommand: Command = command(
@@ -131,8 +141,8 @@ export async function runEtcdctlAtLeader(
 
 /** etcdctl prints responding endpoints even if others fail. */
 async function endpointStatuses(environment: Environment): Promise<readonly Json[]> {
-  const args = [...process.execArgv, ETCDCTL, 'endpoint', 'status', '--write-out=json'];
-  const env = { ...process.env, ...environment };
+  const args = [...process.execArgv, ETCDCTL, 'endpoint', 'status'];
+  const env = { ...process.env, ...environment, ETCDCTL_WRITE_OUT: 'json' };
   const printed = await new Promise<string>((resolve) => {
     execFile(process.execPath, args, { env }, (_error, stdout) => resolve(stdout));
   });
@@ -142,12 +152,19 @@ async function endpointStatuses(environment: Environment): Promise<readonly Json
   return listAt({ answers: JSON.parse(quoted) }, 'answers');
 }
 
-/** Whether some endpoints answer, and all of those belong to the cluster with this ID. */
-async function leadToCluster(environment: Environment, clusterID: string): Promise<boolean> {
-  const ids = (await endpointStatuses(environment)).map((answer) =>
-    BigInt(textAt(recordAt(answer, 'Status', 'header'), 'cluster_id') ?? 0),
+/**
+ * For a Pod whose kubeconfig has another authority, which may be a proxy to its own cluster. True
+ * if the members' names lead nowhere here, or to a cluster with another ID.
+ */
+async function isElsewhere({ status }: EtcdCluster, environment: Environment): Promise<boolean> {
+  const { endpoints = [], clusterID } = status ?? {};
+  const lookups = await Promise.allSettled(endpoints.map((url) => lookup(new URL(url).hostname)));
+  if (lookups.every((each) => each.status === 'rejected')) return true;
+  const quick = { ETCDCTL_COMMAND_TIMEOUT: '1s', ETCDCTL_DIAL_TIMEOUT: '1s' };
+  const ids = (await endpointStatuses({ ...environment, ...quick })).map((answer) =>
+    BigInt(textAt(recordAt(answer, 'Status', 'header'), 'cluster_id') ?? 0).toString(16),
   );
-  return ids.length > 0 && ids.every((id) => id.toString(16) === clusterID.replace(/^0+/, ''));
+  return ids.length > 0 && !!clusterID && !ids.includes(clusterID.replace(/^0+/, ''));
 }
 
 /** Undefined if no endpoint is the leader. */
@@ -159,10 +176,11 @@ async function leaderEndpoint(environment: Environment): Promise<string | undefi
   return leader === undefined ? undefined : textAt(leader, 'Endpoint');
 }
 
+/** Uses the members' own addresses inside a Pod beside them, and port forwarding elsewhere. */
 async function within(
   workplace: Workplace,
   cluster: EtcdCluster,
-  use: (environment: Environment, directory: string) => Promise<number>,
+  use: Use,
   members: readonly string[] = healthyVoters(cluster),
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'kubectl-etcd-ts-'));
@@ -178,11 +196,20 @@ async function within(
       ...credentials,
       ETCDCTL_ENDPOINTS: hosts.map((host) => `${scheme}://${host}`).join(','),
     });
-    const { addresses, close } = await waysTo(workplace, cluster, members, environmentFor);
+    if (members.length === 0) {
+      throw new ExitError(Exit.badConnection, `no member of ${cluster.metadata.name} is healthy`);
+    }
+    const byName = environmentFor(
+      (cluster.status?.endpoints ?? []).map((url) => new URL(url).host),
+    );
+    const isByName =
+      workplace.canCallMembersByName ||
+      (workplace.isInPod && !(await isElsewhere(cluster, byName)));
+    const ports = isByName ? undefined : await forwardPorts(workplace.kubectlFlags, members);
     try {
-      exitCode = await use(environmentFor(addresses), directory);
+      exitCode = await use(ports ? environmentFor(ports.addresses) : byName, directory, isByName);
     } finally {
-      close();
+      ports?.close();
     }
   } finally {
     rmSync(directory, { recursive: true });
@@ -196,27 +223,6 @@ function healthyVoters({ status }: EtcdCluster): readonly string[] {
   return (status?.members ?? [])
     .filter(({ role, healthy }) => healthy && role !== 'Learner')
     .map(({ name }) => name);
-}
-
-/**
- * Uses the members' own addresses inside a Pod, and port forwarding elsewhere. A kubeconfig with
- * another authority may lead to the Pod's own cluster through a proxy, which the members' ID shows.
- */
-async function waysTo(
-  { kubectlFlags, isInPod, canCallMembersByName }: Workplace,
-  { metadata, status = {} }: EtcdCluster,
-  members: readonly string[],
-  environmentFor: (hosts: readonly string[]) => Environment,
-): Promise<{ readonly addresses: readonly string[]; readonly close: () => void }> {
-  const { endpoints = [], clusterID } = status;
-  if (members.length === 0) {
-    throw new ExitError(Exit.badConnection, `no member of ${metadata.name} is healthy`);
-  }
-  const addresses = endpoints.map((url) => new URL(url).host);
-  const isOwn =
-    canCallMembersByName ||
-    (isInPod && !!clusterID && (await leadToCluster(environmentFor(addresses), clusterID)));
-  return isOwn ? { addresses, close: () => undefined } : await forwardPorts(kubectlFlags, members);
 }
 
 async function credentialsFor(

@@ -1,5 +1,5 @@
-// Goal: in a Pod whose kubeconfig has another authority, `run` calls members by name only if they
-// are those of the EtcdCluster. Method: a real member, and a service account in a mount namespace.
+// Goal: in a Pod whose kubeconfig has another authority, `run` calls members by name unless they
+// have another cluster ID. Method: a real member, and a service account in a mount namespace.
 // A failure means a write to a namesake in the wrong cluster, or a needless right to forward ports.
 
 import { spawnSync } from 'node:child_process';
@@ -33,7 +33,10 @@ it.runIf(canMount)('run writes to its own cluster behind a proxy, and to no name
       const mount = `mount -t tmpfs none /var/run && mkdir -p ${ACCOUNT} && cp "$0" ${ACCOUNT}`;
       const shell = ['sh', '-c', `${mount} && exec "$@"`, join(rig.folder, 'ca.crt')];
       const plugin = [process.execPath, PROGRAMS.plugin, 'run', 'main', '--', 'put', clusterID, ''];
-      const env = { PATH: '/usr/bin:/bin', KUBECONFIG, KUBERNETES_SERVICE_HOST: '127.0.0.1' };
+      const env = {
+        ...{ PATH: '/usr/bin:/bin', HOME: rig.folder, TMPDIR: rig.folder },
+        ...{ KUBECONFIG, KUBERNETES_SERVICE_HOST: '127.0.0.1', ETCDCTL_WRITE_OUT: 'json' },
+      };
       const { code } = await run('unshare', ['-rm', ...shell, ...plugin], { env });
       return [code === 0, (await member.client.kv.get(clusterID)).kvs.length];
     };
