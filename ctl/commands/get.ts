@@ -93,6 +93,8 @@ async function run(invocation: Invocation): Promise<void> {
   const { key, options } = getRequest(invocation);
   await withSession(invocation, async (session) => {
     const response = await getParts(session, key, options, flags.bool('stream'));
+    // The output may wait for its reader, such as a pager.
+    session.client.close();
     const { display } = session;
     if (flags.bool('count-only') && display.format !== 'fields') {
       throw badArgs('--count-only is only for `--write-out=fields`');
