@@ -1,16 +1,28 @@
 // Lets any number of watchers or streams end with one signal. Node.js walks a signal's listeners
 // for each one that is added or removed, so they share one.
 
-const listenersOf = new WeakMap<AbortSignal, Set<() => void>>();
+interface Shared {
+  readonly listeners: Set<() => void>;
+  readonly callAll: () => void;
+}
 
-function callAll(this: AbortSignal): void {
-  for (const listener of listenersOf.get(this) ?? []) listener();
+const sharedOf = new WeakMap<AbortSignal, Shared>();
+
+function createShared(): Shared {
+  const listeners = new Set<() => void>();
+  // Not every polyfill passes the signal as `this`.
+  const callAll = (): void => {
+    for (const listener of listeners) listener();
+  };
+  return { listeners, callAll };
 }
 
 /** Calls `listener` at the abort, or now if that is past. Returns the function that removes it. */
 export function whenAborted(signal: AbortSignal, listener: () => void): () => void {
-  const listeners = listenersOf.get(signal) ?? new Set();
-  listenersOf.set(signal, listeners.add(listener));
+  const shared = sharedOf.get(signal) ?? createShared();
+  sharedOf.set(signal, shared);
+  const { listeners, callAll } = shared;
+  listeners.add(listener);
   if (signal.aborted) listener();
   else if (listeners.size === 1) signal.addEventListener('abort', callAll);
   return () => {
