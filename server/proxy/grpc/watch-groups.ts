@@ -85,9 +85,10 @@ export class WatchGroups {
     const place = this.#places.get(watcher);
     if (place === undefined) return;
     this.#places.delete(watcher);
-    place.watch.receivers.delete(watcher);
-    place.watch.asking.delete(watcher);
-    if (place.watch.receivers.size === 0) this.#close(place);
+    const { receivers, asking } = place.watch;
+    asking.delete(watcher);
+    // A watch that has failed is closed already.
+    if (receivers.delete(watcher) && receivers.size === 0) this.#close(place);
   }
 
   /** Requests the progress of the watcher's watch. It arrives as an empty batch. */

@@ -177,3 +177,17 @@ it('gives each of them a watch of its own when theirs fails', async () => {
   }
   expect(members.filter((member) => member.told.at(-1) !== 'failed')).toEqual([]);
 });
+
+it('closes a failed watch once, although its error detaches a slow client', async () => {
+  const rig = new WatchRig();
+  const [first, second] = await rig.arrive(2);
+  await rig.arrive(1, () => ({ start: 5 }));
+  rig.sources[0].create(10);
+  await settle();
+  await rig.answerAll();
+  first.fail = () => rig.groups.leave(second);
+  second.isClosed = true;
+  rig.sources[0].fail();
+  await settle();
+  expect(rig.metrics.watchersCoalescing.read()).toBe(0);
+});
