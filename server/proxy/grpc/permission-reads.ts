@@ -45,7 +45,9 @@ export class PermissionReads {
       const answered = Promise.resolve(reader && this.#read(reader)).then((header) => {
         for (const [, resolve] of waiting) resolve(header);
       });
-      await Promise.race([answered, this.#wait(PERMISSION_TURN_MS)]);
+      const overdue = this.#wait(PERMISSION_TURN_MS).then(() => true);
+      // Doubles the reads of the next turn, so that a long queue of slow ones is soon passed.
+      if ((await Promise.race([answered, overdue])) === true) void this.#run();
     }
     this.#runningCount--;
   }

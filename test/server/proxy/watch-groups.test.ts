@@ -55,6 +55,17 @@ it('lets others pass reads that take long, and still uses their answers', async 
   expect(told(slow)).toEqual(['created at 10']);
 });
 
+it('passes a long queue of slow reads in a few turns', async () => {
+  const rig = await WatchRig.running();
+  await rig.arrive(30 * PERMISSION_READS_MAX, (i) => ({ token: `limited ${i}` }));
+  await rig.arrive(1, () => ({ token: 'other' }));
+  for (let turn = 0; turn < 4; turn++) {
+    for (const fire of rig.timers.splice(0)) fire();
+    await settle();
+  }
+  expect(rig.reads.at(-1).token).toBe('other');
+});
+
 it('sends no read for watchers that have left', async () => {
   const rig = await WatchRig.running();
   for (const member of await rig.arrive(CROWD, (i) => ({ token: `${i}` }))) member.isClosed = true;
