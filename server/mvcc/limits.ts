@@ -194,5 +194,8 @@ export const BATCH_EVENT_BYTES_MAX: number = 384 * 1024;
 /** Smaller values are not matched against slow watchers: a batch's time ends before its bytes. */
 export const OWED_VALUE_BYTES_MIN = 1024;
 
-/** Slow watchers that have taken nothing for more batches are stalled, and end no further ones. */
-export const STALLED_BATCHES_MAX = 8;
+/**
+ * Slow watchers that have taken nothing for more batches, about 0.3 s on a saturated member, are
+ * stalled and end no further ones.
+ */
+export const STALLED_BATCHES_MAX = 100;

@@ -5,6 +5,7 @@
 import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import { outputTimeUs } from '../../lib/process/output-time.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
@@ -34,8 +35,9 @@ export class ApplyQueue {
   #isHeld = false;
   #isTurnPlanned = false;
   #isStopped = false;
-  /** The end of the last slice, if that left entries waiting. */
+  /** The end of the last slice, if that left entries waiting, and the output's time until then. */
   #pausedMs: number | undefined = undefined;
+  #outputUs = 0;
   /** The entry being applied in steps, and its start time. */
   #begun: Entry | undefined = undefined;
   #begunMs = 0;
@@ -121,13 +123,15 @@ export class ApplyQueue {
     const outcome = this.#entries.takeLastOutcome();
     if (tookMs > slow.warningMs) slow.applied(entries.slice(0, next), outcome, tookMs);
     this.#pausedMs = next < entries.length ? startMs + tookMs : undefined;
+    this.#outputUs = outputTimeUs();
     if (next < entries.length) this.#waitAt(entries, next, startMs);
   }
 
   /** Returns the position of the first unapplied entry. */
   #applySlice(entries: readonly Entry[], startMs: number): number {
     const { clock, watchHub } = this.#deps;
-    const dueMs = APPLY_WAIT_FRACTION * (startMs - (this.#pausedMs ?? startMs));
+    const outputMs = (outputTimeUs() - this.#outputUs) / 1000;
+    const dueMs = APPLY_WAIT_FRACTION * (startMs - (this.#pausedMs ?? startMs) - outputMs);
     let next = this.#entries.apply(entries, 0);
     while (next < entries.length && !this.#entries.isBusy) {
       const tookMs = clock.monotonicMs() - startMs;

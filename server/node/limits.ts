@@ -22,10 +22,10 @@ export const APPLY_BYTES_MAX: number = 64 * 1024;
 export const APPLY_SLICE_MS = 10;
 
 /**
- * Events end a slice only once it has had this part of the time for which its entries waited. They
- * would otherwise pile up beside other work that makes turns long, such as costly reads.
+ * Events end a slice only once it has had this part of the time for which its entries waited for
+ * work other than output, such as costly reads. With twice as much, watchers stay behind.
  */
-export const APPLY_WAIT_FRACTION: number = 1 / 4;
+export const APPLY_WAIT_FRACTION: number = 1 / 8;
 
 /**
  * Entries per store batch. Committing this many small entries blocks the event loop for 0.1 to 0.2

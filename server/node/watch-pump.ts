@@ -1,6 +1,7 @@
 // Runs watcher catch-up, one slice per turn while there is work.
 
 import type { Clock } from '../../lib/base/clock.ts';
+import { noteOutputTime } from '../../lib/process/output-time.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { BACKGROUND_SLICE_MS } from './limits.ts';
@@ -39,9 +40,11 @@ export class WatchPump {
   #slice(): void {
     this.#isScheduled = false;
     if (this.#isStopped) return;
-    const endMs = this.#clock.monotonicMs() + BACKGROUND_SLICE_MS;
+    const startMs = this.#clock.monotonicMs();
+    const endMs = startMs + BACKGROUND_SLICE_MS;
     let more = true;
     while (more && this.#clock.monotonicMs() < endMs) more = this.#hub.step();
+    noteOutputTime(this.#clock.monotonicMs() - startMs);
     this.#flush();
     if (more) this.#schedule();
   }

@@ -3,6 +3,7 @@
 // connection does. A failure means that events starve under load, or that writes wait for a client.
 
 import { expect, it } from 'vitest';
+import { noteOutputTime } from '../../../lib/process/output-time.ts';
 import { OUTPUT_HIGH_BYTES, STREAM_QUEUE_HIGH_BYTES } from '../../../server/http2/limits.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 import { request } from '../mvcc/watch-harness.ts';
@@ -77,20 +78,24 @@ it('does not outrun a watcher that is catching up', () => {
 it('is not slowed by a watcher that has stopped reading', () => {
   const { world, sink, burst, run } = watched();
   sink.queuedBytes = Infinity;
-  run(burst());
+  for (let i = 0; i < 5; i++) run(burst());
   expect([world.store.stats.slowWatchers, run(burst())]).toEqual([1, [PODS]]);
 });
 
-it('takes its whole slice when other work makes the turns long', () => {
+it.each([
+  ['costly reads', 0, 2],
+  ['output', 100, 24],
+])('beside turns that are long with %s', (_work, outputMs, turnCount) => {
   const { world, burst, run, drain } = watched();
   const counts = run(burst(), () => {
     drain();
-    // A look at the clock stands for the other work.
+    // A look at the clock stands for the work.
     world.time.lookMs = 100;
     world.time.monotonicMs();
     world.time.lookMs = 0;
+    noteOutputTime(outputMs);
   });
-  expect(counts).toHaveLength(2);
+  expect(counts).toHaveLength(turnCount);
 });
 
 it('applies writes that nobody watches at once, also beside a slow watcher', () => {

@@ -1,0 +1,13 @@
+// Adds up the time that this thread spends on output: writing to sockets, and reading events for
+// watchers that are behind. The apply queue tells it from other work that makes a turn long.
+
+let totalUs = 0;
+
+export function noteOutputTime(tookMs: number): void {
+  totalUs += Math.round(1000 * tookMs);
+}
+
+/** Whole microseconds, so that a difference does not depend on what was added before. */
+export function outputTimeUs(): number {
+  return totalUs;
+}
