@@ -6,6 +6,7 @@ import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { ClientMemory } from '../../lib/base/client-memory.ts';
+import { noteAccepted } from '../../lib/process/accepted-connections.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../lib/process/real-timers.ts';
 import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
 import { limitUnsentBytes } from '../../lib/process/unsent-limit.ts';
@@ -146,6 +147,7 @@ class ListenerGroup implements Listeners {
         : this.#createPlain();
     // Ahead of the server's own listener, so that a connection does not make room for itself.
     server.prependListener('connection', (socket) => this.#context.idle.accepted(socket));
+    server.on('connection', noteAccepted);
     server.on('connection', (socket) => this.#options.onAccepted?.(socket));
     await bind(server, target, this.#options.tcpPlace);
     if (this.#calls !== undefined) limitUnsentBytes(server, KERNEL_UNSENT_BYTES);

@@ -132,6 +132,9 @@ export const LONE_CATCHUP_BYTES: number = 1024 * 1024;
  */
 export const BACKGROUND_SLICE_MS = 4;
 
+/** While each turn accepts a connection, catch-up has a slice this often: a fifth of the time. */
+export const ACCEPTING_SLICE_INTERVAL_MS = 20;
+
 /**
  * Slice length for compaction and hashing. It is half as long, because on an overloaded machine
  * preemption doubles a slice's duration.

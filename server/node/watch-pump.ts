@@ -1,10 +1,11 @@
 // Runs watcher catch-up, one slice per turn while there is work.
 
 import type { Clock } from '../../lib/base/clock.ts';
+import { acceptedCount } from '../../lib/process/accepted-connections.ts';
 import { noteOutputTime } from '../../lib/process/output-time.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
-import { BACKGROUND_SLICE_MS } from './limits.ts';
+import { ACCEPTING_SLICE_INTERVAL_MS, BACKGROUND_SLICE_MS } from './limits.ts';
 
 export class WatchPump {
   readonly #hub: WatchHub;
@@ -13,6 +14,9 @@ export class WatchPump {
   readonly #flush: () => void;
   #isScheduled = false;
   #isStopped = false;
+  /** The start of the last slice, and the connections that were accepted until the last turn. */
+  #startedMs: number = Number.NEGATIVE_INFINITY;
+  #acceptedCount = 0;
 
   constructor(
     hub: WatchHub,
@@ -41,6 +45,14 @@ export class WatchPump {
     this.#isScheduled = false;
     if (this.#isStopped) return;
     const startMs = this.#clock.monotonicMs();
+    const hasAccepted = this.#acceptedCount !== acceptedCount();
+    this.#acceptedCount = acceptedCount();
+    // More clients may be waiting to connect, and their watchers can then share a slice.
+    if (hasAccepted && startMs - this.#startedMs < ACCEPTING_SLICE_INTERVAL_MS) {
+      this.#schedule();
+      return;
+    }
+    this.#startedMs = startMs;
     const endMs = startMs + BACKGROUND_SLICE_MS;
     let more = true;
     while (more && this.#clock.monotonicMs() < endMs) more = this.#hub.step();
