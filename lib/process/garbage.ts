@@ -6,7 +6,6 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { cLibrary } from './c-library.ts';
-import { FULL_MEMORY_FRACTION, TIGHT_MEMORY_FRACTION } from './limits.ts';
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
@@ -24,15 +23,15 @@ let notedBytes = 0;
 let liveBytes = 0;
 /** The same since the last collection of either kind. */
 let leftBytes = 0;
-let limitBytes = 0;
+let tightBytes = 0;
 let collect: Collect | undefined;
 
 /**
  * Applies to this thread and to the workers that it starts later. This thread forces no full
- * collection while the process has room under `processBytesMax`.
+ * collection while the process is smaller than `roomyBytes`.
  */
-export function limitGarbage(garbageBytes: number, processBytesMax: number): void {
-  limitBytes = processBytesMax;
+export function limitGarbage(garbageBytes: number, roomyBytes: number): void {
+  tightBytes = roomyBytes;
   allowanceBytes = garbageBytes;
   setEnvironmentData(SETTING, garbageBytes);
   setFlagsFromString('--expose-gc');
@@ -58,20 +57,10 @@ export function collectIfDue(): void {
   collect ??= runInNewContext('gc') as Collect;
   collect({ type: 'minor' });
   leftBytes = usedBytes();
-  const oldBytes = leftBytes - liveBytes;
-  if (oldBytes < dueBytes / 2 || hasRoomFor(oldBytes, residentBytes(), limitBytes)) return;
+  if (leftBytes - liveBytes < dueBytes / 2 || residentBytes() < tightBytes) return;
   collect();
   liveBytes = usedBytes();
   leftBytes = liveBytes;
-}
-
-/**
- * Whether a process of `sizeBytes` can do without a full collection, although `oldBytes` have
- * survived the minor ones. In an overload every request waits long enough to survive them.
- */
-export function hasRoomFor(oldBytes: number, sizeBytes: number, bytesMax: number): boolean {
-  if (sizeBytes < TIGHT_MEMORY_FRACTION * bytesMax) return true;
-  return sizeBytes + oldBytes < FULL_MEMORY_FRACTION * bytesMax;
 }
 
 /** For a moment at which memory matters more than a pause. Needs `limitGarbage`. */

@@ -23,9 +23,6 @@ export const GARBAGE_POLL_MS = 20;
 /** Below this part of the memory limit, no full collection or early trim is worth its cost. */
 export const TIGHT_MEMORY_FRACTION = 0.75;
 
-/** Above it, garbage waits while as much again would fit under this part. Code needs the rest. */
-export const FULL_MEMORY_FRACTION = 0.9;
-
 /** How fast RocksDB's threads can allocate, and the shortest pause between two checks. */
 export const GROWTH_BYTES_PER_MS = 1_000_000;
 export const TRIM_POLL_MS_MIN = 50;

@@ -15,6 +15,7 @@ import {
   KEPT_HEAP_END_BYTES,
   MEMTABLE_BLOCK_BYTES,
   RETURNED_BUFFER_BYTES_MIN,
+  TIGHT_MEMORY_FRACTION,
 } from './limits.ts';
 import { whileAwake } from './scheduler.ts';
 
@@ -34,7 +35,7 @@ export function keepToBudget(budget: MemoryBudget): void {
   const { limitBytes, garbageBytes, flushBytes } = budget;
   kept = budget;
   if (garbageBytes < Infinity) {
-    limitGarbage(garbageBytes, limitBytes);
+    limitGarbage(garbageBytes, TIGHT_MEMORY_FRACTION * limitBytes);
     whileAwake(GARBAGE_POLL_MS, collectIfDue);
   }
   if (flushBytes === FLUSH_BYTES_MAX) returnFreedMemory(limitBytes);
