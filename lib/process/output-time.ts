@@ -1,5 +1,6 @@
-// Adds up the time that this thread spends on output: writing to sockets, and reading events for
-// watchers that are behind. The apply queue tells it from other work that makes a turn long.
+// Adds up the time that this thread spends on output: writing to sockets, reading events for
+// watchers that are behind, and forced collections of their garbage. The apply queue tells this
+// time from other work that makes a turn long.
 
 let totalUs = 0;
 
