@@ -55,7 +55,7 @@ it('names a volume that reports EDQUOT, and advises no salvage of intact data', 
   }));
 
 describe.runIf(process.getuid?.() === 0)('full disks', () => {
-  it('sends no snapshot that cannot fit, and fails /health only while the quorum needs it', () =>
+  it('sends a snapshot that cannot fit once, and fails /health only while the quorum needs it', () =>
     TestCluster.run(
       optionsOf(4, '--snapshot-catchup-entries=10', '--snapshot-count=50', '--quota-mode=size'),
       async (cluster) => {
@@ -72,7 +72,7 @@ describe.runIf(process.getuid?.() === 0)('full disks', () => {
         for (const member of [leader, follower]) await member.whenProbed('/health', 503);
         await follower.whenProbed('/health?serializable=true', 200);
         expect((await follower.client.kv.get('live/1')).kvs).toHaveLength(1);
-        expect(leader.log).not.toContain('sending database snapshot');
+        expect(leader.log.match(/"sending database snapshot"/g)).toHaveLength(1);
 
         await fillVolume(full, 400 * MIB);
         for (const member of [leader, follower, full]) await member.whenProbed('/health', 200);
