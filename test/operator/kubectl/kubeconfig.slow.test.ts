@@ -37,7 +37,8 @@ const answer: RequestListener = ({ method, url = '', headers }, response) => {
   if (method !== 'GET') changed = `${site || 'pod'} ${namespace} ${user}`;
   const status = {
     members: [{ name: 'main-a', healthy: true }],
-    endpoints: ['http://127.0.0.1:1'],
+    // A label this long does not resolve, and no name server is asked.
+    endpoints: [`http://${'x'.repeat(64)}:1`],
   };
   const object = { metadata: { name: 'main', namespace, uid: 'u' }, spec: { replicas: 3 }, status };
   response.setHeader('content-type', 'application/json').end(JSON.stringify(object));
