@@ -120,6 +120,10 @@ export class WatchHub implements StreamHost, CatchUpHost {
     return this.#batchBytes >= BATCH_EVENT_BYTES_MAX;
   }
 
+  get slowCount(): number {
+    return this.#source.stats.slowWatchers;
+  }
+
   get syncedCount(): number {
     return this.#synced.size;
   }

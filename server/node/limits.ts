@@ -132,7 +132,7 @@ export const LONE_CATCHUP_BYTES: number = 1024 * 1024;
  */
 export const BACKGROUND_SLICE_MS = 4;
 
-/** While each turn accepts a connection, catch-up has a slice this often: a fifth of the time. */
+/** While new connections bring watchers that are behind, catch-up has a slice this often. */
 export const ACCEPTING_SLICE_INTERVAL_MS = 20;
 
 /**

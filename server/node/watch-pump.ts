@@ -17,6 +17,8 @@ export class WatchPump {
   /** The start of the last slice, and the connections that were accepted until the last turn. */
   #startedMs: number = Number.NEGATIVE_INFINITY;
   #acceptedCount = 0;
+  /** The watchers that the last slice left behind. */
+  #slowCount = 0;
 
   constructor(
     hub: WatchHub,
@@ -48,7 +50,8 @@ export class WatchPump {
     const hasAccepted = this.#acceptedCount !== acceptedCount();
     this.#acceptedCount = acceptedCount();
     // More clients may be waiting to connect, and their watchers can then share a slice.
-    if (hasAccepted && startMs - this.#startedMs < ACCEPTING_SLICE_INTERVAL_MS) {
+    const isCrowdArriving = hasAccepted && this.#hub.slowCount > this.#slowCount;
+    if (isCrowdArriving && startMs - this.#startedMs < ACCEPTING_SLICE_INTERVAL_MS) {
       this.#schedule();
       return;
     }
@@ -56,6 +59,7 @@ export class WatchPump {
     const endMs = startMs + BACKGROUND_SLICE_MS;
     let more = true;
     while (more && this.#clock.monotonicMs() < endMs) more = this.#hub.step();
+    this.#slowCount = this.#hub.slowCount;
     noteOutputTime(this.#clock.monotonicMs() - startMs);
     this.#flush();
     if (more) this.#schedule();
