@@ -35,7 +35,7 @@ const STANDARD = {
   rounds: '3',
   experiments: [
     'kubernetes,everyday,call-costs,small-share',
-    'nodes-100,nodes-1000,nodes-3000,nodes-5000,long-peak',
+    'nodes-100=10,nodes-1000,nodes-3000,nodes-5000,long-peak',
     'tool-put-split,tool-get-split,tool-put-features,tool-put-large,tool-put-lone',
     'tool-list,tool-list-scattered',
   ].join(),
