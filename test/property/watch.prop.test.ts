@@ -50,8 +50,11 @@ class TestSink implements WatchSink {
     return this.queue.length >= this.capacity;
   }
 
+  /** Events that are too large for memory come as a reader, and are not a progress report. */
   send(response: WatchResponse): void {
-    this.queue.push(response);
+    const { streamed } = response;
+    const events = streamed ? [...streamed.batches(streamed.whole)].flat() : response.events;
+    this.queue.push({ ...response, events });
   }
 }
 
