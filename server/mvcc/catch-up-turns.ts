@@ -8,7 +8,12 @@
 // of them catches up only part by part. So such a part keeps going for a streak of slices, in which
 // only nearer bands have their turns.
 
-import { WATCH_SLICE_CANDIDATES, WATCH_SLICE_RECORDS, WATCH_STREAK_SLICES } from './limits.ts';
+import {
+  WATCH_SLICE_CANDIDATES,
+  WATCH_SLICE_RECORDS,
+  WATCH_SLICE_WATCHERS,
+  WATCH_STREAK_SLICES,
+} from './limits.ts';
 import type { Watcher } from './watcher.ts';
 
 export class CatchUpTurns {
@@ -31,14 +36,20 @@ export class CatchUpTurns {
   }
 
   /**
-   * The watchers that the next slice may reach, hindmost first. `behind` is not empty, and has the
-   * candidates that need records, out of `readyCount` watchers.
+   * The watchers that the next slice may reach, beginning with its members, hindmost first.
+   * `behind` is not empty, and has the candidates that need records, out of `readyCount` watchers.
    */
   choose(behind: readonly Watcher[], revision: number, readyCount: number): Watcher[] {
     const from = this.#start(behind, revision, readyCount);
-    return behind
-      .filter(({ minRevision }) => minRevision >= from && minRevision <= from + WATCH_SLICE_RECORDS)
-      .sort((a, b) => a.minRevision - b.minRevision);
+    const hindmost: Watcher[] = [];
+    const ahead: Watcher[] = [];
+    for (const watcher of behind) {
+      const distance = watcher.minRevision - from;
+      if (distance === 0) hindmost.push(watcher);
+      else if (distance > 0 && distance <= WATCH_SLICE_RECORDS) ahead.push(watcher);
+    }
+    if (hindmost.length < WATCH_SLICE_WATCHERS) ahead.sort((a, b) => a.minRevision - b.minRevision);
+    return hindmost.concat(ahead);
   }
 
   /** The slice was full of events, and its watchers go on at `revision`. */

@@ -21,7 +21,7 @@ import {
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
 import { StreamedEvents } from './streamed-events.ts';
 import type { WatchEvent } from './watch-types.ts';
-import type { Watcher } from './watcher.ts';
+import { type Watcher, WITH_PREV_KV } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
 
 /** The hub interface used during catch-up. */
@@ -51,6 +51,8 @@ export class WatchCatchUp {
   readonly #subs: number[] = [];
   /** Events times members in this slice. */
   #deliveries = 0;
+  /** Whether any member asks for previous values, so that no record visits them all in vain. */
+  #hasPrevious = false;
   /** The places that the records of this slice concern, if it has riders. */
   #concerned: Set<unknown> | undefined = undefined;
 
@@ -278,6 +280,7 @@ export class WatchCatchUp {
   #sort(members: Watcher[]): Map<RangePlace, Watcher[]> {
     const places = new Map<RangePlace, Watcher[]>();
     this.#round++;
+    this.#hasPrevious = members.some(({ flags }) => (flags & WITH_PREV_KV) !== 0);
     for (let i = 0; i < members.length; i++) {
       const watcher = members[i] as Watcher;
       const place = watcher.place;
@@ -310,7 +313,7 @@ export class WatchCatchUp {
         this.#subs[item] = sub;
         place.items.push(item);
         this.#deliveries += watchers.length;
-        if (watchers.some(({ flags }) => wantsPrevious(flags, tombstone)))
+        if (this.#hasPrevious && watchers.some(({ flags }) => wantsPrevious(flags, tombstone)))
           this.#batch.event(item, true);
       }
       const isBusy = first > 0 && this.#deliveries >= WATCH_SLICE_DELIVERIES;
