@@ -59,16 +59,16 @@ export const LEASING_PAUSE_KEYS_MAX = 4096;
 export const RANGES_AT_ONCE_MAX = 64;
 
 /**
- * Concurrent reads that check the permission of watchers. Enough to keep the proxy busy, and few
- * enough that none runs into its timeout behind the others.
+ * Reads that check the permission of watchers and start together. Enough to keep the proxy busy,
+ * and few enough that it handles answers in between.
  */
 export const PERMISSION_READS_MAX = 64;
 
 /**
  * After this time such a read goes on without counting, so that a user who waits out a rate limit
- * does not hold up the others. It is several times what a full round of reads takes.
+ * does not hold up the others. It is about what the proxy needs to send a full round of reads.
  */
-export const PERMISSION_TURN_MS = 250;
+export const PERMISSION_TURN_MS = 5;
 
 /** Watches of one range that a watcher tries to join. Current ones merge, so few are usual. */
 export const WATCH_CANDIDATES_MAX = 8;

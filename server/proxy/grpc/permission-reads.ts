@@ -1,5 +1,5 @@
 // Asks the cluster whether a watcher may read its keys, with a minimal read as the caller, which
-// the cluster rejects if it would reject the watch. Few reads run at once. Watchers with the same
+// the cluster rejects if it would reject the watch. Few reads start at once. Watchers with the same
 // token and range share one that still waits for its turn, and never one that was sent before they
 // came.
 import type { EtcdClient } from '../../../client/client.ts';
@@ -19,6 +19,10 @@ export class PermissionReads {
   readonly #wait: (ms: number) => Promise<void>;
   /** By token and range, the oldest first. */
   readonly #waiting: Map<string, Waiting[]> = new Map();
+  /** For each token, the last of its reads that wait. */
+  readonly #lastIds: Map<string, string> = new Map();
+  /** The latest read that had none with its token before it. */
+  #newcomerId = '';
   #runningCount = 0;
 
   constructor(client: EtcdClient, wait: (ms: number) => Promise<void>) {
@@ -30,26 +34,44 @@ export class PermissionReads {
   check(reader: Reader, rangeId: string): Promise<ResponseHeader | undefined> {
     return new Promise((resolve) => {
       const id = `${reader.token.length} ${reader.token}${rangeId}`;
-      const waiting = this.#waiting.get(id) ?? [];
+      const waiting = this.#waiting.get(id) ?? this.#enqueue(id, reader.token);
       waiting.push([reader, resolve]);
-      this.#waiting.set(id, waiting);
       if (this.#runningCount < PERMISSION_READS_MAX) void this.#run();
     });
   }
 
+  #enqueue(id: string, token: string): Waiting[] {
+    const waiting: Waiting[] = [];
+    if (!this.#lastIds.has(token)) this.#newcomerId = id;
+    this.#lastIds.set(token, id);
+    this.#waiting.set(id, waiting);
+    return waiting;
+  }
+
   async #run(): Promise<void> {
     this.#runningCount++;
-    for (const [id, waiting] of this.#waiting) {
-      this.#waiting.delete(id);
-      const [reader] = waiting.find(([{ isClosed }]) => !isClosed) ?? [];
-      const answered = Promise.resolve(reader && this.#read(reader)).then((header) => {
-        for (const [, resolve] of waiting) resolve(header);
-      });
-      const overdue = this.#wait(PERMISSION_TURN_MS).then(() => true);
-      // Doubles the reads of the next turn, so that a long queue of slow ones is soon passed.
-      if ((await Promise.race([answered, overdue])) === true) void this.#run();
+    for (const oldestId of this.#waiting.keys()) {
+      // A newcomer passes the queue, since it may not be part of the crowd before it.
+      if (this.#newcomerId !== oldestId && this.#waiting.has(this.#newcomerId)) {
+        await this.#serve(this.#newcomerId);
+      }
+      await this.#serve(oldestId);
     }
     this.#runningCount--;
+  }
+
+  /** Sends the read if it still waits. Resolves with its answer, or at the end of its turn. */
+  async #serve(id: string): Promise<void> {
+    const waiting = this.#waiting.get(id);
+    if (waiting === undefined) return;
+    this.#waiting.delete(id);
+    const [{ token }] = waiting[0] as Waiting;
+    if (this.#lastIds.get(token) === id) this.#lastIds.delete(token);
+    const [reader] = waiting.find(([{ isClosed }]) => !isClosed) ?? [];
+    const answered = Promise.resolve(reader && this.#read(reader)).then((header) => {
+      for (const [, resolve] of waiting) resolve(header);
+    });
+    await Promise.race([answered, this.#wait(PERMISSION_TURN_MS)]);
   }
 
   async #read({ key, rangeEnd, token }: Reader): Promise<ResponseHeader | undefined> {

@@ -55,15 +55,37 @@ it('lets others pass reads that take long, and still uses their answers', async 
   expect(told(slow)).toEqual(['created at 10']);
 });
 
-it('passes a long queue of slow reads in a few turns', async () => {
+it('sends a full round of reads in each turn, although none is answered', async () => {
   const rig = await WatchRig.running();
   await rig.arrive(30 * PERMISSION_READS_MAX, (i) => ({ token: `limited ${i}` }));
-  await rig.arrive(1, () => ({ token: 'other' }));
-  for (let turn = 0; turn < 4; turn++) {
+  for (let turn = 1; turn <= 30; turn++) {
+    expect(rig.reads).toHaveLength(turn * PERMISSION_READS_MAX);
     for (const fire of rig.timers.splice(0)) fire();
     await settle();
   }
+});
+
+it('lets a newcomer pass a long queue of slow reads', async () => {
+  const rig = await WatchRig.running();
+  await rig.arrive(30 * PERMISSION_READS_MAX, (i) => ({ token: `limited ${i}` }));
+  await rig.arrive(1, () => ({ token: 'other' }));
+  rig.timers[0]();
+  await settle();
   expect(rig.reads.at(-1).token).toBe('other');
+});
+
+it('creates the watchers of one client in the order of its requests', async () => {
+  const rig = await WatchRig.running();
+  const keyOf = (i) => ({ key: `${i}` });
+  await rig.arrive(CROWD, keyOf);
+  for (const source of rig.sources.slice(1)) source.create(10);
+  await settle();
+  const members = await rig.arrive(CROWD, keyOf);
+  for (const member of members) {
+    rig.reads.shift().grant();
+    await settle();
+    expect(member.told).toEqual(['created at 10']);
+  }
 });
 
 it('sends no read for watchers that have left', async () => {
