@@ -1,8 +1,11 @@
 // Goal: a burst of large writes is applied no faster than its events can leave, and no watcher can
 // stop writes. Method: a whole node over memory, with a stream that takes as much in a turn as a
 // connection does. A failure means that events starve under load, or that writes wait for a client.
+// UPDATE=1 rewrites the table of outcomes: read its diff for rows that have become worse.
 
+import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { tableLines } from '../../../bench/runner/markdown-table.ts';
 import { noteOutputTime } from '../../../lib/process/output-time.ts';
 import { OUTPUT_HIGH_BYTES, STREAM_QUEUE_HIGH_BYTES } from '../../../server/http2/limits.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
@@ -25,10 +28,10 @@ class TurnSink {
   }
 }
 
-function watched() {
-  const world = new NodeWorld({ node: { maxRequestBytes: 20_000 } }).start();
+function watched(value = POD) {
+  const world = new NodeWorld({ node: { maxRequestBytes: 200_000 } }).start();
   const burst = (prefix = 'pods/') =>
-    Array.from({ length: PODS }, (_, i) => world.put(`${prefix}${i}`, POD));
+    Array.from({ length: PODS }, (_, i) => world.put(`${prefix}${i}`, value));
   burst();
   world.time.settle();
   const sink = new TurnSink();
@@ -50,7 +53,14 @@ function watched() {
     sink.queuedBytes = 0;
     stream.drained();
   };
-  return { world, sink, burst, run, drain };
+  /** A look at the clock stands for 100 ms of other work. */
+  const work = (outputMs) => {
+    world.time.lookMs = 100;
+    world.time.monotonicMs();
+    world.time.lookMs = 0;
+    noteOutputTime(outputMs);
+  };
+  return { world, sink, burst, run, drain, work };
 }
 
 it('never sets aside a watcher that takes its events in each turn', () => {
@@ -86,14 +96,10 @@ it.each([
   ['costly reads', 0, 2],
   ['output', 100, 24],
 ])('beside turns that are long with %s', (_work, outputMs, turnCount) => {
-  const { world, burst, run, drain } = watched();
+  const { burst, run, drain, work } = watched();
   const counts = run(burst(), () => {
     drain();
-    // A look at the clock stands for the work.
-    world.time.lookMs = 100;
-    world.time.monotonicMs();
-    world.time.lookMs = 0;
-    noteOutputTime(outputMs);
+    work(outputMs);
   });
   expect(counts).toHaveLength(turnCount);
 });
@@ -105,4 +111,35 @@ it('applies writes that nobody watches at once, also beside a slow watcher', () 
   run(burst());
   world.store.watchHub.step();
   expect(run(burst('other/'))).toEqual([PODS]);
+});
+
+/** The turns from one read of a client to its next. */
+const READERS = { prompt: 1, slow: 10, stopped: Infinity };
+
+/** The turns that a burst takes, and the most events that the watcher lacks meanwhile. */
+function outcomeOf(sizeBytes, prefix, reader, beside) {
+  const { world, sink, burst, run, drain, work } = watched('x'.repeat(sizeBytes));
+  const { revision } = world.store;
+  let [turn, lag] = [0, 0];
+  const counts = run(burst(prefix), () => {
+    if (++turn % READERS[reader] === 0) drain();
+    if (world.store.watchHub.hasWork) world.store.watchHub.step();
+    if (beside !== 'nothing') work(beside === 'output' ? 100 : 0);
+    if (prefix === 'pods/') lag = Math.max(lag, world.store.revision - revision - sink.eventCount);
+  });
+  return [counts.length, lag];
+}
+
+it('has the recorded outcomes', () => {
+  const file = new URL('watched-writes.txt', import.meta.url);
+  const head = ['value', 'written', 'watcher of pods/', 'beside', 'turns of 500 writes', 'lag'];
+  const rows = [200, 2000, 10_000, 50_000].flatMap((sizeBytes) => [
+    [sizeBytes, 'other/', 'prompt', 'nothing'],
+    ...Object.keys(READERS).map((reader) => [sizeBytes, 'pods/', reader, 'nothing']),
+    ...['reads', 'output'].map((beside) => [sizeBytes, 'pods/', 'prompt', beside]),
+  ]);
+  const cells = rows.map((row) => [...row, ...outcomeOf(...row)].map(String));
+  const table = `${tableLines(Array(head.length).fill('left'), head, cells).join('\n')}\n`;
+  if (process.env['UPDATE'] === '1') writeFileSync(file, table);
+  expect(table).toBe(readFileSync(file, 'utf8'));
 });
