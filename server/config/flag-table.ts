@@ -677,7 +677,7 @@ const FEATURES: readonly FlagRow[] = [
   ['enable-v2', 'bool', 'false', 'Serve the v2 API of etcd 3.5, for legacy clients.'],
 ];
 
-/** Not in etcd. See docs/backup.md, "Point-in-time restore". */
+/** Not in etcd. See docs/restore.md, "Point-in-time restore". */
 const ARCHIVE: readonly FlagRow[] = [
   [
     'archive-url',

@@ -1,4 +1,4 @@
-// Backups and restores: docs/backup.md and docs/archive.md.
+// Backups and restores: docs/backup.md, docs/restore.md and docs/archive.md.
 import { doesNotMatch, match, ok, rejects } from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -13,8 +13,8 @@ import type { Fill } from '../machine.ts';
 import { type Procedure, type Site, SWITCH } from '../site.ts';
 
 const STEPS = {
-  stop: block('docs/backup.md', 'systemctl stop'),
-  start: block('docs/backup.md', 'member list'),
+  stop: block('docs/restore.md', 'systemctl stop'),
+  start: block('docs/restore.md', 'member list'),
 };
 const SNAPSHOT = {
   ...STEPS,
@@ -23,12 +23,12 @@ const SNAPSHOT = {
   timer: block('docs/backup.md', '[Timer]'),
   settings: block('docs/backup.md', 'ETCDCTL_CACERT'),
   enable: block('docs/backup.md', 'systemctl enable'),
-  restore: block('docs/backup.md', 'snapshot restore'),
+  restore: block('docs/restore.md', 'snapshot restore'),
 };
 const ARCHIVE = {
   enable: block('docs/archive.md', 'file:///mnt/archive'),
   verify: block('docs/archive.md', 'archive verify'),
-  toTime: block('docs/backup.md', '--to-time'),
+  toTime: block('docs/restore.md', '--to-time'),
 };
 const S3 = block('docs/archive.md', 's3://');
 const FROM_S3 = block('docs/operator/restore.md', 'etcdutl restore');

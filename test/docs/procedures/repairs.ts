@@ -1,4 +1,4 @@
-// Changes of the membership, and repairs: docs/operations.md and docs/disks.md.
+// Changes of the membership, and repairs: docs/scale.md, operations.md and disks.md.
 import { ok, rejects, strictEqual } from 'node:assert';
 import { flipBit } from '../../support/faulty-disk.ts';
 import { until } from '../../support/until.ts';
@@ -11,9 +11,9 @@ const PAGE = 'docs/operations.md';
 const MEMBERS = {
   SERVICE,
   ENDPOINTS,
-  add: block(PAGE, 'member add infra4'),
-  promote: block(PAGE, 'promote <id of infra4>'),
-  shrink: block(PAGE, 'move-leader'),
+  add: block('docs/scale.md', 'member add infra4'),
+  promote: block('docs/scale.md', 'promote <id of infra4>'),
+  shrink: block('docs/scale.md', 'move-leader'),
   lostDisk: block(PAGE, 'member add infra2'),
   move: block(PAGE, 'member update'),
   lostQuorum: block(PAGE, 'FORCE_NEW_CLUSTER'),

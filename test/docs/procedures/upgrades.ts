@@ -14,9 +14,9 @@ const COMMON = {
   back: block(PAGE, '/opt/etcd-ts /opt/etcd-ts.new'),
 };
 const OLDEST = {
-  quotas: block(PAGE, 'quota remove'),
-  convert: block(PAGE, '\netcdutl swap-back'),
-  rescue: block(PAGE, 'bin/etcdutl swap-back'),
+  quotas: block('docs/older-releases.md', 'quota remove'),
+  convert: block('docs/older-releases.md', '\netcdutl swap-back'),
+  rescue: block('docs/older-releases.md', 'bin/etcdutl swap-back'),
 };
 
 export const UPGRADES: readonly Procedure[] = EARLIER_RELEASES.map((release) => ({
