@@ -64,8 +64,13 @@ describe('maintenance', () => {
     );
   });
 
-  it('defragments', async () => {
-    await client.maintenance.defragment(one.endpoint);
+  it('defragments the member that is named', async () => {
+    const countOf = async ({ endpoint }) => {
+      const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();
+      return Number(/^etcd_disk_backend_defrag_duration_seconds_count (\d+)/m.exec(metrics)[1]);
+    };
+    await client.maintenance.defragment(two.endpoint);
+    expect([await countOf(one), await countOf(two)]).toEqual([0, 1]);
   });
 });
 

@@ -96,7 +96,7 @@ it.each<[string, Partial<ProcessVerifierDeps>]>([
     'the disk has 0 bytes',
     { freeBytes: vi.fn().mockResolvedValueOnce(1e10).mockResolvedValue(-5) },
   ],
-  ['', { nodeArgs: ['--no-such-option'] }],
+  ['its process ended with 9', { nodeArgs: ['--no-such-option'] }],
 ])('does not blame the base for a process that cannot run: %s', async (words, deps) => {
   const verdict = await verify(() => undefined, deps);
   expect(verdict).toEqual({ kind: 'unknown', reason: expect.stringContaining(words) });
