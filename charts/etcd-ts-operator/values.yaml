@@ -138,6 +138,8 @@ metrics:
     interval: 30s
     # -- Labels that Prometheus selects it by.
     labels: {}
+    # -- The label job of its series (default: the Service's name). A name without "etcd" keeps the alerts of etcd's mixin off the operator.
+    job: ""
   dashboards:
     # -- Create a ConfigMap with a dashboard of clusters and operator for Grafana's sidecar (docs/dashboards has it as a file).
     enabled: false

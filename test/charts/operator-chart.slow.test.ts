@@ -124,6 +124,17 @@ describe('values', () => {
     expect(parseFlags(argsOf(render(config)), {})).toMatchObject({ config });
   });
 
+  it("can keep the operator out of the job selector of etcd's mixin", () => {
+    const relabelingsOf = (values) => {
+      const objects = render({ metrics: { serviceMonitor: { enabled: true, ...values } } });
+      return at(find(objects, 'ServiceMonitor'), 'spec', 'endpoints', 0, 'relabelings');
+    };
+    expect(relabelingsOf({})).toBeUndefined();
+    expect(relabelingsOf({ job: 'store-operator' })).toEqual([
+      { action: 'replace', targetLabel: 'job', replacement: 'store-operator' },
+    ]);
+  });
+
   it('put probes on the port of probes', () => {
     const operator = container(render());
     expect(at(operator, 'livenessProbe', 'httpGet')).toEqual({ path: '/healthz', port: 'probes' });

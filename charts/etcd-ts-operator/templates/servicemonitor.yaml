@@ -18,4 +18,10 @@ spec:
       # Figures of a cluster say its namespace, which is not the operator's.
       honorLabels: true
       interval: {{ .Values.metrics.serviceMonitor.interval }}
+      {{- with .Values.metrics.serviceMonitor.job }}
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: {{ . | replace "$" "$$" | quote }}
+      {{- end }}
 {{- end }}
