@@ -20,8 +20,8 @@ image: {}
 # -- Volumes: size (8Gi), storageClassName, medium (Disk, EmptyDir or Memory), labels, annotations, retention.whenScaled
 # (Delete), retention.whenDeleted (Retain).
 storage: {}
-# -- Settings of etcd: quotaBackendBytes, autoCompactionMode, autoCompactionRetention, snapshotCount, heartbeatInterval,
-# electionTimeout, maxRequestBytes, logLevel, extraArgs.
+# -- Settings of etcd: quotaBackendBytes, quotaMode, autoCompactionMode, autoCompactionRetention, snapshotCount,
+# heartbeatInterval, electionTimeout, maxRequestBytes, logLevel, extraArgs.
 options: {}
 # -- Requests and limits of members.
 resources: {}

@@ -295,7 +295,7 @@ spec:
                       type: array
                       description: >-
                         Additional flags, as --name=value. Flags that the operator sets or that are
-                        fields here are refused.
+                        fields here are refused, except --quota-mode, which overrides its field.
                       items:
                         type: string
                         description: One flag.

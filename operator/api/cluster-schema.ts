@@ -153,7 +153,7 @@ const OPTIONS = record(
     }),
     logLevel: text('Log level.', { enum: ['debug', 'info', 'warn', 'error'] }),
     extraArgs: list(
-      'Additional flags, as --name=value. Flags that the operator sets or that are fields here are refused.',
+      'Additional flags, as --name=value. Flags that the operator sets or that are fields here are refused, except --quota-mode, which overrides its field.',
       text('One flag.', { maxLength: EXTRA_ARG_LENGTH_MAX }),
       EXTRA_ARGS_MAX,
     ),

@@ -4,6 +4,7 @@
 import { GATE_FLAGS, GRADUATED_FLAGS } from '../../lib/base/experimental-flags.ts';
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import { ETCD_FLAGS } from './gen/etcd-flags.ts';
+import { OPTION_FLAGS } from './option-flags.ts';
 import type { Rule } from './rule.ts';
 import { parseVersion } from './versions.ts';
 
@@ -32,20 +33,9 @@ export const DENIED_FLAGS: readonly string[] = [
 const DENIED_PATTERN = '-(file|auto-tls|client-cert-auth|cert-auth)(=|$)|^--(discovery|proxy)';
 
 /** Flags that have a field in options, whose validation an argument would bypass. */
-const OPTION_FLAGS: Readonly<Record<string, string>> = {
-  'quota-backend-bytes': 'quotaBackendBytes',
-  'auto-compaction-mode': 'autoCompactionMode',
-  'auto-compaction-retention': 'autoCompactionRetention',
-  'snapshot-count': 'snapshotCount',
-  'heartbeat-interval': 'heartbeatInterval',
-  'election-timeout': 'electionTimeout',
-  'max-request-bytes': 'maxRequestBytes',
-  'log-level': 'logLevel',
-};
-const OPTION_PATTERN = `^--(${Object.keys(OPTION_FLAGS).join('|')})(=|$)`;
-const optionText = Object.entries(OPTION_FLAGS)
-  .map(([flag, option]) => `${option} (--${flag})`)
-  .join(', ');
+const REFUSED_OPTIONS = OPTION_FLAGS.filter((option) => option.isRefusedAsArgument);
+const OPTION_PATTERN = `^--(${REFUSED_OPTIONS.map(({ flag }) => flag).join('|')})(=|$)`;
+const optionText = REFUSED_OPTIONS.map(({ field, flag }) => `${field} (--${flag})`).join(', ');
 
 /**
  * Flags of 3.5 and 3.6 that 3.7 lacks, excluding denied ones. etcd: server/embed/config.go of each.
@@ -71,7 +61,7 @@ const SINCE_PATTERN = `^--(${SINCE_3_6.join('|')})(=|$)`;
 function knownPattern(): string {
   const isJudged = (name: string): boolean =>
     DENIED_FLAGS.includes(name) ||
-    Object.hasOwn(OPTION_FLAGS, name) ||
+    isOption(`--${name}`) ||
     new RegExp(DENIED_PATTERN).test(`--${name}`);
   const names = (shape: string): string =>
     ETCD_FLAGS.filter(([name, its]) => its === shape && !isJudged(name))

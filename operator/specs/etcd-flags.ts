@@ -9,6 +9,7 @@ import {
   peerUrl,
   schemeOf,
 } from '../api/names.ts';
+import { OPTION_FLAGS } from '../api/option-flags.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import { parseDuration } from '../api/time.ts';
 import type { Surface } from '../api/tls.ts';
@@ -44,26 +45,13 @@ function listenUrls({ opened }: ClusterContext, place: MemberPlace, surface: Sur
 }
 
 function optionArgs({ spec: { options } }: ClusterContext): readonly string[] {
-  const given: readonly (readonly [string, string | number | undefined])[] = [
-    ['quota-backend-bytes', bytes(options.quotaBackendBytes)],
-    ['auto-compaction-mode', options.autoCompactionMode],
-    ['auto-compaction-retention', options.autoCompactionRetention],
-    ['snapshot-count', options.snapshotCount],
-    ['heartbeat-interval', milliseconds(options.heartbeatInterval)],
-    ['election-timeout', milliseconds(options.electionTimeout)],
-    ['max-request-bytes', options.maxRequestBytes],
-    ['log-level', options.logLevel],
-  ];
-  const args = given
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `--${name}=${value}`);
-  return [...args, ...(options.extraArgs ?? [])];
-}
-
-function bytes(quantity: string | undefined): number | undefined {
-  return quantity === undefined ? undefined : parseQuantity(quantity);
-}
-
-function milliseconds(duration: string | undefined): number | undefined {
-  return duration === undefined ? undefined : parseDuration(duration);
+  const { extraArgs = [] } = options;
+  const args = OPTION_FLAGS.flatMap(({ field, flag, unit }) => {
+    const value = options[field];
+    if (value === undefined || extraArgs.some((arg) => arg.split('=')[0] === `--${flag}`))
+      return [];
+    if (unit === 'bytes') return `--${flag}=${parseQuantity(`${value}`)}`;
+    return `--${flag}=${unit === 'milliseconds' ? parseDuration(`${value}`) : value}`;
+  });
+  return [...args, ...extraArgs];
 }

@@ -68,7 +68,7 @@ export interface EtcdClusterSpec {
     readonly maxRequestBytes?: number;
     /** Log level. */
     readonly logLevel?: 'debug' | 'info' | 'warn' | 'error';
-    /** Additional flags, as --name=value. Flags that the operator sets or that are fields here are refused. */
+    /** Additional flags, as --name=value. Flags that the operator sets or that are fields here are refused, except --quota-mode, which overrides its field. */
     readonly extraArgs?: readonly string[];
   };
   /** Resource requests and limits of etcd. */
