@@ -36,6 +36,7 @@ export const EXCEPTIONS: Readonly<Record<Release, readonly Exception[]>> = {
   '0.3.0-ac8daf93': [],
   '0.4.0': [],
   '0.5.0': [],
+  '0.6.0': [],
 };
 
 /** Not run: it replaces a method of a private class, which the package does not expose. */

@@ -14,6 +14,7 @@ export const RELEASES = {
   '0.3.0-ac8daf93': 'ac8daf935a4a0ea305da1d8febc1cd94ee4cfb83',
   '0.4.0': 'bee6cfc801151da92b57428777f3699ea5793525',
   '0.5.0': '1154c39ff1ece8986a7f3bc93c47fca758c96de9',
+  '0.6.0': 'af5d3202dd05a82f479747b15475f6587b29273b',
 } as const;
 
 export type Release = keyof typeof RELEASES;
