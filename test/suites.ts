@@ -282,6 +282,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'console/run.ts',
     steps: [{ parts: [13], minutes: 8, usualMinutes: 4 }],
   },
+  site: {
+    about: "the manual's site in Chromium: links, sidebar and search",
+    run: 'site/run.ts',
+    needs: 'nothing',
+    steps: [{ parts: [13], minutes: 12, usualMinutes: 1 }],
+  },
   'on-call': {
     about: 'alerts under a real Prometheus, metrics, and four incidents; needs root',
     run: 'on-call/run.ts',

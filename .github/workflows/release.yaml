@@ -66,7 +66,44 @@ jobs:
           if-no-files-found: error
           overwrite: true
 
-  # The only job that can write. It runs no code of an npm dependency.
+  site:
+    needs: tested
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      pages: read
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: npm ci --ignore-scripts && npm run docs:site -- "$BASE"
+        env:
+          BASE: ${{ steps.pages.outputs.base_path }}
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: dist/site
+
+  # The site shows the manual of the newest release, so a prerelease leaves it alone.
+  publish-site:
+    needs: [site, publish]
+    if: ${{ !contains(github.ref_name, '-') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/deploy-pages@v4
+
+  # The only job that can write to the repository and the registries. It runs no code of an npm dependency.
   publish:
     needs: build
     runs-on: ubuntu-24.04

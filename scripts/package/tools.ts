@@ -18,10 +18,15 @@ const VERSIONS = {
 export const TOOLS: string = resolve('node_modules/.cache/package-tools');
 
 export function installTools(): void {
-  mkdirSync(TOOLS, { recursive: true });
-  writeFileSync(join(TOOLS, 'package.json'), JSON.stringify({ dependencies: VERSIONS }));
+  installPackages(TOOLS, VERSIONS);
+}
+
+/** Makes `folder` a project with these packages. */
+export function installPackages(folder: string, versions: Readonly<Record<string, string>>): void {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ dependencies: versions }));
   const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts'];
-  execFileSync('npm', ['install', ...flags], { cwd: TOOLS });
+  execFileSync('npm', ['install', ...flags], { cwd: folder });
 }
 
 export function toolPath(name: string): string {
