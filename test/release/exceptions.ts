@@ -39,5 +39,10 @@ export const EXCEPTIONS: Readonly<Record<Release, readonly Exception[]>> = {
   '0.6.0': [],
 };
 
-/** Not run: it replaces a method of a private class, which the package does not expose. */
-export const NEEDS_SOURCES = 'ends alone when its store fails';
+/** Not run: they reach into private classes, which the package does not expose. */
+export const NEEDS_SOURCES = [
+  'ends alone when its store fails',
+  // These give a private connection the checkout's gRPC metadata, but the package has its own gRPC.
+  'closes the streams of calls that end in the turn that began them',
+  'opens no stream for a call canceled after',
+].join('|');
