@@ -20,14 +20,13 @@ function keepBraces(markdown) {
   }
 }
 
-/** A page that is named after the word comes first, and decisions come last. Runs in the browser. */
+/** Ranks a page that is named after the word first, and decisions last. Runs in the browser. */
 function boostDocument(link, word) {
   if (link.includes('/adr/')) return 0.2;
   return link.includes(`/${word}.html`) ? 3 : 1;
 }
 
-// biome-ignore lint/style/noDefaultExport: VitePress reads the default export.
-export default {
+export const CONFIG = {
   title: 'etcd-ts',
   description: 'The manual of etcd-ts and its Kubernetes operator',
   base: site.base,
