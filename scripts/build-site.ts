@@ -31,8 +31,6 @@ const sidebar = {
 };
 const base = `/${process.argv[2] ?? ''}/`.replace(/\/+/g, '/');
 const site = { base, outDir: resolve('dist/site'), repositoryUrl, sidebar };
-cpSync('scripts/site/settings.mjs', join(PAGES, '.vitepress/settings.mjs'));
-const entry = "export { CONFIG as default } from './settings.mjs';";
-writeFileSync(join(PAGES, '.vitepress/config.mjs'), entry);
+cpSync('scripts/site/config.mjs', join(PAGES, '.vitepress/config.mjs'));
 writeFileSync(join(PAGES, '.vitepress/site.json'), JSON.stringify(site));
 execFileSync(join(PROJECT, 'node_modules/.bin/vitepress'), ['build', PAGES], { stdio: 'inherit' });

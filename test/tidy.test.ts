@@ -443,10 +443,11 @@ describe('files', () => {
   });
 
   it('export by name and own what they export', () => {
-    // Vitest reads a default export; a declaration file describes somebody else's module; what the
-    // package exports is a list.
+    // Vitest and VitePress read a default export; a declaration file describes somebody else's
+    // module; what the package exports is a list.
+    const configs = ['vitest.config.ts', 'scripts/site/config.mjs'];
     const others = sources.filter(
-      ({ path }) => path !== 'vitest.config.ts' && !/\.d\.ts$|\/index\.ts$/.test(path),
+      ({ path }) => !configs.includes(path) && !/\.d\.ts$|\/index\.ts$/.test(path),
     );
     const wrong = [
       ...matches(others, /^\s*export\s+default\b/),

@@ -26,7 +26,8 @@ function boostDocument(link, word) {
   return link.includes(`/${word}.html`) ? 3 : 1;
 }
 
-export const CONFIG = {
+// biome-ignore lint/style/noDefaultExport: VitePress reads the default export.
+export default {
   title: 'etcd-ts',
   description: 'The manual of etcd-ts and its Kubernetes operator',
   base: site.base,
