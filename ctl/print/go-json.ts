@@ -1,6 +1,7 @@
 // Writes JSON as Go's encoding/json does: 64-bit integers as numbers, bytes in base64, and <, > and
-// & escaped.
+// & escaped. Unlike Go, it also escapes all characters that a terminal would act on.
 import { asBuffer } from '../../client/printable.ts';
+import { escapeControls } from '../../lib/base/safe-text.ts';
 
 export type Json =
   | string
@@ -55,7 +56,7 @@ function isList(value: readonly Json[] | JsonObject): value is readonly Json[] {
 
 function stringText(text: string): string {
   if (PLAIN.test(text)) return `"${text}"`;
-  return JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (char) => {
+  return escapeControls(JSON.stringify(text)).replace(/[<>&]/g, (char) => {
     const code = char.charCodeAt(0).toString(16).padStart(4, '0');
     return `\\u${code}`;
   });
