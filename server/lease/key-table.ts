@@ -236,6 +236,15 @@ export class KeyTable {
     return this.#count;
   }
 
+  get memoryBytes(): number {
+    let sum = 0;
+    for (const { heads, chain, offsets, slots, next, previous, bytes } of this.#shards) {
+      for (const array of [chain, offsets, slots, next, previous, bytes]) sum += array.byteLength;
+      if (heads !== NO_HEADS) sum += heads.byteLength;
+    }
+    return sum;
+  }
+
   /** The lease a key is attached to. */
   leaseOf(key: Uint8Array): Lease | undefined {
     if (this.#count === 0) return undefined;

@@ -29,6 +29,7 @@ import {
   COUNTED_SETS_MAX,
   EXPIRED_RETRY_MS,
   KEY_SHARDS,
+  LEASE_BYTES,
   LEASE_STEP_COUNT,
   LEASE_TTL_SECONDS_MAX,
   LEASES_REVOKED_PER_SECOND,
@@ -123,6 +124,11 @@ export class Lessor {
   /** The total number of attached keys. */
   get attachedCount(): number {
     return this.#keys.count;
+  }
+
+  /** An estimate for the leases and their lists of keys. */
+  get memoryBytes(): number {
+    return this.count * LEASE_BYTES + this.#keys.memoryBytes;
   }
 
   has(id: bigint): boolean {

@@ -49,3 +49,6 @@ export const COUNTED_KEYS_MIN = 16;
  * Sets of permissions that a lease keeps a count for. Each costs a lookup when a key is attached.
  */
 export const COUNTED_SETS_MAX = 32;
+
+/** Memory for a lease without keys, with its record in the store: measured with 200,000. */
+export const LEASE_BYTES = 550;

@@ -78,6 +78,7 @@ function registerMemory(member: MemberParts, memory: ClientMemory): void {
     show('etcd_server_memory_used_bytes', 'An estimate of each use that the member tracks.', {
       keys: store.index.memoryBytes,
       watchers: store.stats.watchers * WATCHER_BYTES,
+      leases: member.lessor.memoryBytes,
       valueCache: store.cache.sizeBytes,
       raftLog: raft.logBytes,
       requests: memory.requests.heldBytes,
