@@ -52,6 +52,7 @@ export { readTlsFiles, type TlsFiles, type TlsOptions, type TlsSource } from './
 export type { Credentials } from './token.ts';
 export type {
   HotKeysOptions,
+  KeyBytesOptions,
   PrefixSizesOptions,
   Top,
   TopClientsOptions,

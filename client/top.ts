@@ -47,6 +47,12 @@ export interface HotKeysOptions extends TopOptions {
   readonly durationMs: number;
 }
 
+/** How {@link Top.keyBytes} ranks keys. */
+export interface KeyBytesOptions extends HotKeysOptions {
+  /** Ranks by the member's time instead (default: false). A member of 0.6.0 ignores this. */
+  readonly byTime?: boolean;
+}
+
 /** How {@link Top.prefixSizes} groups keys. */
 export interface PrefixSizesOptions extends TopOptions {
   /** Separates the levels of a key (default: "/"). */
@@ -64,7 +70,7 @@ export interface TopHistoryOptions extends PrefixSizesOptions {
 /** How {@link Top.clients} groups and ranks clients. */
 export interface TopClientsOptions extends Omit<HotKeysOptions, 'prefix'> {
   /** What to rank by (default: "bytes", received and sent). */
-  readonly sortBy?: 'bytes' | 'requests' | 'watchers';
+  readonly sortBy?: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases';
   /** Gives each connection a row of its own (default: false). */
   readonly byPort?: boolean;
 }
@@ -115,8 +121,10 @@ export class Top {
    * await client.top.keyBytes('10.0.0.1:2379', { durationMs: 5000, limit: 10 });
    * ```
    */
-  async keyBytes(endpoint: string, options: HotKeysOptions): Promise<KeyBytesResponse> {
-    return this.#caller.unaryAt(endpoint, KEY_BYTES, countRequest(options), patient(options));
+  async keyBytes(endpoint: string, options: KeyBytesOptions): Promise<KeyBytesResponse> {
+    checkOptions(options, { byTime: BOOLEAN });
+    const request = { ...countRequest(options), byTime: options.byTime ?? false };
+    return this.#caller.unaryAt(endpoint, KEY_BYTES, request, patient(options));
   }
 
   /**
@@ -133,8 +141,8 @@ export class Top {
   }
 
   /**
-   * Counts one member's requests, bytes and watchers by address, certificate name and user. A user
-   * without the root role sees only its own.
+   * Counts one member's requests, bytes, time, watchers and leases by address, certificate name
+   * and user. A user without the root role sees only its own.
    * @example
    * ```ts
    * await client.top.clients('10.0.0.1:2379', { durationMs: 5000, limit: 10 });
@@ -158,7 +166,7 @@ function countRequest(options: HotKeysOptions): HotKeysRequest {
   check('options.durationMs', options.durationMs, NUMBER);
   check('options.limit', options.limit, NUMBER);
   const { prefix = '', durationMs, limit } = options;
-  return { prefix: toBytes(prefix), durationMs, limit };
+  return { prefix: toBytes(prefix), durationMs, limit, byTime: false };
 }
 
 function sizesRequest(options: PrefixSizesOptions): PrefixSizesRequest {

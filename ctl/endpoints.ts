@@ -19,6 +19,7 @@ export const CLUSTER_FLAG: FlagSpec = {
 export async function endpointsToAsk(
   invocation: Invocation,
   settings: ClientSettings,
+  linearizable = true,
 ): Promise<readonly string[]> {
   const { flags } = invocation;
   // etcd: an empty entry fails here, so that an unset variable leaves no member unchecked.
@@ -27,7 +28,7 @@ export async function endpointsToAsk(
   try {
     const { members } = await clientCall(
       Exit.error,
-      () => client.cluster.memberList(timeoutOf(invocation)),
+      () => client.cluster.memberList({ ...timeoutOf(invocation), linearizable }),
       (text) => `failed to fetch endpoints from etcd cluster member list: ${text}`,
     );
     return members.flatMap((member) => member.clientUrls);

@@ -38,3 +38,6 @@ export const REFUSAL_PROBE_MS = 1000;
 
 /** How much of a response `get` decodes and prints at a time. Its objects then die young. */
 export const PRINTED_PART_BYTES: number = 64 * 1024;
+
+/** A first row of `top` with less of the total is not the cause, and a note says so. */
+export const LEADING_FRACTION = 0.25;

@@ -113,7 +113,7 @@ async function problemOf(ask: () => Promise<unknown>): Promise<string> {
 }
 
 /** A refused or waiting read or login ends with its deadline, which hides the cause. */
-async function withCause(
+export async function withCause(
   text: string,
   endpoint: string,
   settings: ClientSettings,
@@ -156,7 +156,7 @@ async function diskProblemAt(
 }
 
 /** The member's own words are those on which clients move to another one, and name no cause. */
-function refusalText(error: unknown): string {
+export function refusalText(error: unknown): string {
   const text = errorText(error);
   return text.includes(OUT_OF_SERVICE) ? `${text}: ${REFUSES_CLIENTS}` : text;
 }

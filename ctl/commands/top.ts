@@ -1,15 +1,13 @@
 // Implements `etcdctl top`, which etcd does not have: hot keys, large prefixes and busy clients.
 
-import { ClientError } from '../../client/client-error.ts';
 import type { HotKeysOptions, PrefixSizesOptions, Top } from '../../client/top.ts';
-import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
-import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
-import { atEndpoint, CLUSTER_FLAG, endpointsToAsk } from '../endpoints.ts';
-import { applyEnvironment, clientSettings, timeoutOf, withSession } from '../global-flags.ts';
+import { CLUSTER_FLAG } from '../endpoints.ts';
+import { applyEnvironment, timeoutOf, withSession } from '../global-flags.ts';
 import { Display } from '../print/display.ts';
 import type { Printer } from '../print/printer.ts';
 import { type UserRate, userRatesPrinter } from '../print/tenants.ts';
@@ -17,9 +15,11 @@ import {
   clientsPrinter,
   historyPrinter,
   hotKeysPrinter,
+  isOld,
   keyBytesPrinter,
   prefixSizesPrinter,
 } from '../print/top.ts';
+import { askMembers, explained, olderRelease } from './top-members.ts';
 
 const GROUP_FLAGS: NonNullable<Command['flags']> = [
   {
@@ -28,7 +28,13 @@ const GROUP_FLAGS: NonNullable<Command['flags']> = [
     initial: '/',
     usage: 'separator of the levels of a key',
   },
-  { name: 'depth', kind: 'int', initial: '1', usage: 'levels below the prefix to group by' },
+  {
+    name: 'depth',
+    kind: 'int',
+    initial: '1',
+    usage:
+      'levels below the prefix to group by; if not given, a prefix that holds nearly everything is expanded',
+  },
 ];
 
 export const topCommand: Command = {
@@ -43,9 +49,9 @@ export const topCommand: Command = {
       flags: [
         CLUSTER_FLAG,
         { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
-        { name: 'sort-by', kind: 'text', initial: 'requests', usage: 'requests or bytes' },
+        { name: 'sort-by', kind: 'text', initial: 'requests', usage: 'requests, bytes or time' },
       ],
-      run: (invocation) => keys(invocation).catch(explain),
+      run: keys,
     },
     {
       use: 'prefixes [prefix]',
@@ -64,12 +70,16 @@ export const topCommand: Command = {
     },
     {
       use: 'clients',
-      short:
-        'Counts requests, bytes and watchers on each endpoint by address, certificate and user',
+      short: 'Counts the load on each endpoint by address, certificate and user',
       flags: [
         CLUSTER_FLAG,
         { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
-        { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes, requests or watchers' },
+        {
+          name: 'sort-by',
+          kind: 'text',
+          initial: 'bytes',
+          usage: 'bytes, time, requests, watchers or leases',
+        },
         {
           name: 'ports',
           kind: 'bool',
@@ -77,7 +87,7 @@ export const topCommand: Command = {
           usage: 'show each connection of an address',
         },
       ],
-      run: (invocation) => clients(invocation).catch(explainNewer),
+      run: clients,
     },
     {
       use: 'users',
@@ -86,33 +96,36 @@ export const topCommand: Command = {
         CLUSTER_FLAG,
         { name: 'duration', kind: 'duration', initial: '2s', usage: 'how long to count' },
       ],
-      run: (invocation) => users(invocation).catch(explain),
+      run: users,
     },
   ],
 };
 
 async function keys(invocation: Invocation): Promise<void> {
   const prefix = prefixOf(invocation);
-  if (orderOf(invocation, ['requests', 'bytes']) === 'requests') {
+  const sortBy = orderOf(invocation, ['requests', 'bytes', 'time']);
+  if (sortBy === 'requests') {
     await count(invocation, hotKeysPrinter, (top, endpoint, options) =>
       top.hotKeys(endpoint, { ...options, prefix }),
     );
   } else {
-    await count(invocation, keyBytesPrinter, (top, endpoint, options) =>
-      top.keyBytes(endpoint, { ...options, prefix }),
-    ).catch(explainNewer);
+    await count(invocation, keyBytesPrinter(sortBy), async (top, endpoint, options) => {
+      const byTime = sortBy === 'time';
+      const answer = await top.keyBytes(endpoint, { ...options, prefix, byTime });
+      if (byTime && isOld(answer)) throw olderRelease();
+      return answer;
+    });
   }
 }
 
 async function clients(invocation: Invocation): Promise<void> {
   if (invocation.args.length > 0) throw badArgs('top clients accepts no arguments');
-  const sortBy = orderOf(invocation, ['bytes', 'requests', 'watchers']);
-  await count(invocation, clientsPrinter, (top, endpoint, options) =>
+  const sortBy = orderOf(invocation, ['bytes', 'time', 'requests', 'watchers', 'leases']);
+  await count(invocation, clientsPrinter(sortBy), (top, endpoint, options) =>
     top.clients(endpoint, { ...options, sortBy, byPort: invocation.flags.bool('ports') }),
   );
 }
 
-/** Counts on all endpoints at the same time. */
 async function count<Response>(
   invocation: Invocation,
   printer: Printer<readonly (Response & { readonly endpoint: string })[]>,
@@ -121,37 +134,43 @@ async function count<Response>(
   applyEnvironment(invocation);
   const { flags } = invocation;
   const display = new Display(flags);
-  const settings = await clientSettings(invocation);
   const durationMs = Math.ceil(flags.durationMs('duration'));
   const timeoutMs = Math.max(durationMs, 0) + timeoutOf(invocation).timeoutMs;
   const options = { durationMs, timeoutMs, limit: flags.int('limit') };
-  const counts = (await endpointsToAsk(invocation, settings)).map((endpoint) =>
-    atEndpoint(settings, endpoint, async ({ top }) => ({
-      endpoint,
-      ...(await ask(top, endpoint, options)),
-    })),
+  await askMembers(
+    invocation,
+    async ({ top }, endpoint) => ({ endpoint, ...(await ask(top, endpoint, options)) }),
+    (counts) => display.show(printer, counts),
   );
-  display.show(printer, await Promise.all(counts));
 }
 
 async function prefixes(invocation: Invocation): Promise<void> {
   const prefix = prefixOf(invocation);
-  await withSession(invocation, async ({ client, display }) => {
-    display.show(
-      prefixSizesPrinter,
-      await client.top.prefixSizes({ prefix, ...scanOf(invocation) }).catch(explain),
-    );
-  });
+  await scan(invocation, prefixSizesPrinter, (top) =>
+    top.prefixSizes({ prefix, ...scanOf(invocation) }),
+  );
 }
 
 async function history(invocation: Invocation): Promise<void> {
   const prefix = prefixOf(invocation);
   const sortBy = orderOf(invocation, ['bytes', 'revisions']);
-  await withSession(invocation, async ({ client, display }) => {
-    display.show(
-      historyPrinter,
-      await client.top.history({ prefix, sortBy, ...scanOf(invocation) }).catch(explainNewer),
-    );
+  await scan(
+    invocation,
+    (descends) => historyPrinter(descends, sortBy),
+    (top) => top.history({ prefix, sortBy, ...scanOf(invocation) }),
+  );
+}
+
+function scan<Response>(
+  invocation: Invocation,
+  printerOf: (descends: boolean) => Printer<Response>,
+  ask: (top: Top) => Promise<Response>,
+): Promise<void> {
+  return withSession(invocation, async ({ client, display }) => {
+    const answer = await ask(client.top).catch(async (error: unknown) => {
+      throw await explained(error, client);
+    });
+    display.show(printerOf(!invocation.flags.changed('depth')), answer);
   });
 }
 
@@ -179,9 +198,9 @@ async function users(invocation: Invocation): Promise<void> {
   if (args.length > 0) throw badArgs('top users accepts no arguments');
   if (durationMs <= 0 || limit <= 0) throw badArgs('--duration and --limit must be positive');
   const display = new Display(flags);
-  const settings = await clientSettings(invocation);
-  const counts = (await endpointsToAsk(invocation, settings)).map((endpoint) =>
-    atEndpoint(settings, endpoint, async ({ tenants }): Promise<UserRate[]> => {
+  await askMembers(
+    invocation,
+    async ({ tenants }, endpoint): Promise<UserRate[]> => {
       const first = await tenants.usage(endpoint, timeoutOf(invocation));
       const startMs = performance.now();
       await sleep(durationMs);
@@ -193,10 +212,12 @@ async function users(invocation: Invocation): Promise<void> {
         seconds,
         ...growthOf(row, before.get(row.user)),
       }));
-    }),
+    },
+    (counts) => {
+      const rows = counts.flat().sort((a, b) => b.requests - a.requests);
+      display.show(userRatesPrinter, rows.slice(0, limit));
+    },
   );
-  const rows = (await Promise.all(counts)).flat().sort((a, b) => b.requests - a.requests);
-  display.show(userRatesPrinter, rows.slice(0, limit));
 }
 
 function growthOf(now: UserUsage, before: UserUsage | undefined): UserUsage {
@@ -211,16 +232,4 @@ function growthOf(now: UserUsage, before: UserUsage | undefined): UserUsage {
 function prefixOf({ args }: Invocation): string {
   if (args.length > 1) throw badArgs('top command accepts at most one prefix');
   return args[0] ?? '';
-}
-
-function explain(
-  error: unknown,
-  text = 'top is supported only by members that run etcd-ts',
-): never {
-  if (!(error instanceof ClientError) || error.status !== GrpcStatus.unimplemented) throw error;
-  throw new ExitError(Exit.badFeature, text);
-}
-
-function explainNewer(error: unknown): never {
-  return explain(error, 'this form of top needs members that run a release of etcd-ts after 0.5.0');
 }

@@ -47,5 +47,6 @@ export class Display {
         writeOut(drawTable(printer.table(answer)));
         break;
     }
+    if (printer.notes !== undefined && this.format !== 'json') writeError(printer.notes(answer));
   }
 }

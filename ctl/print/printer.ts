@@ -12,6 +12,8 @@ export interface Printer<Answer> {
   readonly simple: (answer: Answer, isHex: boolean) => readonly Piece[];
   /** Text that the simple format first writes to standard error. */
   readonly problems?: (answer: Answer) => string;
+  /** Text that follows a table, on standard error. */
+  readonly notes?: (answer: Answer) => string;
   readonly fields?: (answer: Answer, isHex: boolean) => readonly string[];
   readonly json: (answer: Answer, isHex: boolean) => Json;
   readonly protobuf?: (answer: Answer) => Uint8Array;
@@ -19,7 +21,9 @@ export interface Printer<Answer> {
 }
 
 /** A printer that supports every format except table. */
-export type MessagePrinter<Answer> = Required<Omit<Printer<Answer>, 'problems' | 'table'>>;
+export type MessagePrinter<Answer> = Required<
+  Omit<Printer<Answer>, 'problems' | 'notes' | 'table'>
+>;
 
 /** A server response, which commands extend with their own context. */
 export interface Acknowledgement {

@@ -1,112 +1,207 @@
 // Printers for `etcdctl top`. Keys are quoted, because they may contain control characters.
 import type {
+  ClientLoad,
   ClientsResponse,
+  DatabaseSize,
   HistoryResponse,
   HistorySize,
+  HotKey,
   HotKeysResponse,
   KeyBytes,
   KeyBytesResponse,
   PrefixSizesResponse,
 } from '../../lib/proto/gen/top.ts';
+import { LEADING_FRACTION } from '../limits.ts';
+import type { Json } from './go-json.ts';
 import { humanSize, quoted } from './go-text.ts';
 import type { Printer } from './printer.ts';
 import { drawTable, type Rows } from './table.ts';
 
-type Counts<Response = HotKeysResponse> = readonly (Response & { readonly endpoint: string })[];
+type Counts<Response> = readonly (Response & { readonly endpoint: string })[];
+type Load = Omit<KeyBytes, 'key'>;
 
-export const hotKeysPrinter: Printer<Counts> = {
-  simple: (counts) => [drawTable(hotRows(counts))],
-  table: hotRows,
-  json: (counts) =>
-    counts.map((count) => ({ ...count, keys: count.keys.map((row) => ({ ...row })) })),
-};
-
-export const prefixSizesPrinter: Printer<PrefixSizesResponse> = {
-  simple: (sizes) => [drawTable(sizeRows(sizes))],
-  table: sizeRows,
-  json: (sizes) => ({ ...sizes, prefixes: sizes.prefixes.map((row) => ({ ...row })) }),
-};
-
-export const keyBytesPrinter: Printer<Counts<KeyBytesResponse>> = {
-  simple: (counts) => [drawTable(keyBytesRows(counts))],
-  table: keyBytesRows,
-  json: (counts) =>
-    counts.map((count) => ({ ...count, keys: count.keys.map((row) => ({ ...row })) })),
-};
-
-export const clientsPrinter: Printer<Counts<ClientsResponse>> = {
-  simple: (counts) => [drawTable(clientRows(counts))],
-  table: clientRows,
-  json: (counts) =>
-    counts.map((count) => ({ ...count, clients: count.clients.map((row) => ({ ...row })) })),
-};
-
-export const historyPrinter: Printer<HistoryResponse> = {
-  simple: (history) => [drawTable(historyRows(history))],
-  table: historyRows,
-  json: (history) => ({
-    ...history,
-    prefixes: history.prefixes.map((row) => ({ ...row })),
-    keys: history.keys.map((row) => ({ ...row })),
-  }),
-};
-
-function hotRows(counts: Counts): Rows {
-  const rows = counts.flatMap(({ endpoint, keys, reads, writes }) => [
-    ...keys.map((row) => [endpoint, quoted(row.key), `${row.reads}`, `${row.writes}`]),
-    [endpoint, 'total', `${reads}`, `${writes}`],
-  ]);
-  return { head: ['endpoint', 'key', 'reads', 'writes'], rows };
+/** A table, and the sentences that keep its first row from misleading. */
+interface Report extends Rows {
+  readonly notes: string;
 }
 
-function sizeRows({ prefixes, keyCount, sizeBytes }: PrefixSizesResponse): Rows {
-  const rows = [
-    ...prefixes.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
-    ['total', `${keyCount}`, humanSize(sizeBytes)],
-  ];
-  return { head: ['prefix', 'keys', 'size'], rows };
+/** A row of a member's count. */
+interface Line {
+  readonly names: readonly string[];
+  readonly weight: number;
+  readonly figures: readonly string[];
 }
 
-function loadCells({ requests, receivedBytes, sentBytes }: Omit<KeyBytes, 'key'>): string[] {
-  return [`${requests}`, humanSize(receivedBytes), humanSize(sentBytes)];
-}
-
-function keyBytesRows(counts: Counts<KeyBytesResponse>): Rows {
-  const rows = counts.flatMap(({ endpoint, keys, ...total }) => [
-    ...keys.map((row) => [endpoint, quoted(row.key), ...loadCells(row)]),
-    [endpoint, 'total', ...loadCells(total)],
-  ]);
-  return { head: ['endpoint', 'key', 'requests', 'in', 'out'], rows };
-}
-
-function clientRows(counts: Counts<ClientsResponse>): Rows {
-  const name = (text: string): string => (text === '' ? '' : quoted(text));
-  const rows = counts.flatMap(({ endpoint, clients, ...total }) =>
-    [...clients, { address: 'total', certificate: '', user: '', ...total }].map((row) => [
-      endpoint,
-      row.address,
-      name(row.certificate),
-      name(row.user),
-      ...loadCells(row),
-      `${row.watchers}`,
-    ]),
-  );
+function printerOf<Answer>(report: (answer: Answer) => Report): Printer<Answer> {
   return {
-    head: ['endpoint', 'address', 'certificate', 'user', 'requests', 'in', 'out', 'watchers'],
-    rows,
+    simple: (answer) => [drawTable(report(answer))],
+    table: report,
+    notes: (answer) => report(answer).notes,
+    // Responses consist of numbers, texts and bytes.
+    json: (answer) => answer as Json,
   };
 }
 
-function historyRows({ prefixes, keys, ...total }: HistoryResponse): Rows {
+export const hotKeysPrinter: Printer<Counts<HotKeysResponse>> = printerOf((counts) => {
+  const line = (name: string, { reads, writes }: Omit<HotKey, 'key'>): Line => ({
+    names: [name],
+    weight: reads + writes,
+    figures: [`${reads}`, `${writes}`],
+  });
+  return ranked(['key', 'reads', 'writes'], counts, (count) => [
+    line('total', count),
+    ...count.keys.map((row) => line(quoted(row.key), row)),
+  ]);
+});
+
+export function keyBytesPrinter(sortBy: 'bytes' | 'time'): Printer<Counts<KeyBytesResponse>> {
+  const line = (name: string, load: Load): Line => ({
+    names: [name],
+    weight: weightOf(load, sortBy),
+    figures: [...loadCells(load), timeText(load)],
+  });
+  return printerOf((counts) =>
+    ranked(['key', 'requests', 'in', 'out', 'time'], counts, (count) => [
+      line('total', count),
+      ...count.prefixes.map((row) => line(`${quoted(row.key)}*`, row)),
+      ...count.keys.map((row) => line(quoted(row.key), row)),
+    ]),
+  );
+}
+
+export function clientsPrinter(
+  sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases',
+): Printer<Counts<ClientsResponse>> {
+  const name = (text: string): string => (text === '' ? '' : quoted(text));
+  const line = (row: ClientLoad): Line => ({
+    names: [row.address, name(row.certificate), name(row.user)],
+    weight: sortBy === 'bytes' || sortBy === 'time' ? weightOf(row, sortBy) : row[sortBy],
+    figures: [
+      ...loadCells(row),
+      `${row.watchers}`,
+      timeText(row),
+      isOld(row) ? '-' : `${row.leases}`,
+    ],
+  });
+  const head = ['address', 'certificate', 'user', 'requests', 'in', 'out', 'watchers'];
+  return printerOf((counts) =>
+    ranked([...head, 'time', 'leases'], counts, (count) =>
+      [{ ...count, address: 'total', certificate: '', user: '' }, ...count.clients].map(line),
+    ),
+  );
+}
+
+/** With `descends`, the table has the expanded prefixes, if there are any. */
+export function prefixSizesPrinter(descends: boolean): Printer<PrefixSizesResponse> {
+  return printerOf(({ prefixes, expanded, keyCount, sizeBytes, database }) => {
+    const shown = descends && expanded.length > 0 ? expanded : prefixes;
+    const rows = [
+      ...shown.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
+      ['total', `${keyCount}`, humanSize(sizeBytes)],
+    ];
+    const notes =
+      spreadNote(shown[0]?.sizeBytes, sizeBytes) +
+      databaseNote(database, [[sizeBytes, 'current values']], 'history and overhead');
+    return { head: ['prefix', 'keys', 'size'], rows, notes };
+  });
+}
+
+export function historyPrinter(
+  descends: boolean,
+  sortBy: 'bytes' | 'revisions',
+): Printer<HistoryResponse> {
   const cells = (row: Omit<HistorySize, 'name'>): string[] => [
     humanSize(row.sizeBytes),
     `${row.revisions}`,
     humanSize(row.historyBytes),
   ];
-  const rows = [
-    ...prefixes.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
-    ...keys.map((row) => ['key', quoted(row.name), ...cells(row)]),
-    ['total', '', ...cells(total)],
+  return printerOf(({ prefixes, expanded, keys, database, ...total }) => {
+    const shown = descends && expanded.length > 0 ? expanded : prefixes;
+    const rows = [
+      ...shown.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
+      ...keys.map((row) => ['key', quoted(row.name), ...cells(row)]),
+      ['total', '', ...cells(total)],
+    ];
+    const field = sortBy === 'bytes' ? 'historyBytes' : 'revisions';
+    const parts: Part[] = [
+      [total.historyBytes, 'history'],
+      [total.sizeBytes, 'current values'],
+    ];
+    const notes =
+      spreadNote(shown[0]?.[field], total[field]) + databaseNote(database, parts, 'overhead');
+    return { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows, notes };
+  });
+}
+
+/**
+ * Orders the rows by the sum of their name on all members, since a client may spread its requests.
+ * The first line of a member is its total.
+ */
+function ranked<Response>(
+  head: readonly string[],
+  counts: Counts<Response>,
+  linesOf: (count: Response) => Line[],
+): Report {
+  const members = counts.map((count) =>
+    linesOf(count).map(({ names, weight, figures }) => ({
+      name: names.join(),
+      weight,
+      cells: [count.endpoint, ...names, ...figures],
+    })),
+  );
+  const totals = members.flatMap((lines) => lines.splice(0, 1));
+  const lines = members.flat();
+  const sums = new Map<string, number>();
+  for (const { name, weight } of lines) sums.set(name, (sums.get(name) ?? 0) + weight);
+  const sumOf = ({ name }: { name: string }): number => sums.get(name) ?? 0;
+  lines.sort((a, b) => sumOf(b) - sumOf(a) || b.weight - a.weight);
+  const whole = totals.reduce((sum, { weight }) => sum + weight, 0);
+  return {
+    head: ['endpoint', ...head],
+    rows: [...lines, ...totals].map(({ cells }) => cells),
+    notes: spreadNote(lines[0] && sumOf(lines[0]), whole),
+  };
+}
+
+function spreadNote(first: number | undefined, whole: number): string {
+  if (first === undefined) return '';
+  if (whole <= 0) return 'No row stands out: there is nothing to rank by.\n';
+  if (first >= LEADING_FRACTION * whole) return '';
+  return `No row stands out: the first has ${Math.round((100 * first) / whole)}% of the total.\n`;
+}
+
+type Part = [sizeBytes: number, name: string];
+
+/** Divides the database's size, with the largest part first. */
+function databaseNote(database: DatabaseSize | undefined, scanned: Part[], rest: string): string {
+  if (database === undefined) return '';
+  const { sizeBytes, inUseBytes, leases, leaseBytes } = database;
+  const parts: Part[] = [
+    ...scanned,
+    [leaseBytes, `${leases} leases`],
+    [sizeBytes - inUseBytes, 'free space'],
   ];
-  return { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows };
+  parts.push([parts.reduce((left, [bytes]) => left - bytes, sizeBytes), rest]);
+  const texts = parts
+    .filter(([bytes]) => bytes > 0)
+    .sort(([a], [b]) => b - a)
+    .map(([bytes, name]) => `${name} ${humanSize(bytes)}`);
+  return `The database has ${humanSize(sizeBytes)}: ${texts.join(', ')}.\n`;
+}
+
+function weightOf(load: Load, sortBy: 'bytes' | 'time'): number {
+  return sortBy === 'time' ? load.timeUs : load.receivedBytes + load.sentBytes;
+}
+
+function loadCells({ requests, receivedBytes, sentBytes }: Load): string[] {
+  return [`${requests}`, humanSize(receivedBytes), humanSize(sentBytes)];
+}
+
+/** Every message takes time, so this is from a member of 0.6.0, which counts no time or leases. */
+export function isOld({ timeUs, requests, sentBytes }: Load): boolean {
+  return timeUs === 0 && requests + sentBytes > 0;
+}
+
+function timeText(load: Load): string {
+  return isOld(load) ? '-' : `${Math.round(load.timeUs / 1000)} ms`;
 }

@@ -2,6 +2,7 @@
 // this is not a public API.
 
 import type { MemberReport } from '../../lib/base/member-report.ts';
+import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
 
 /** Bytes as a string with one character for each: strings then compare as keys do. */
 export type Binary = string;
@@ -176,6 +177,8 @@ export interface PrefixSize {
 
 export interface PrefixSizes {
   readonly prefixes: readonly PrefixSize[];
+  /** See FolderSums.expanded. */
+  readonly expanded: readonly PrefixSize[];
   readonly keyCount: number;
   readonly sizeBytes: number;
   readonly revision: number;
@@ -199,12 +202,13 @@ export interface HistoryRow extends HistorySum {
 
 export interface HistorySizes extends HistorySum {
   readonly prefixes: readonly HistoryRow[];
+  readonly expanded: readonly HistoryRow[];
   readonly keys: readonly HistoryRow[];
   readonly revision: number;
 }
 
 export interface ClientQuery extends Omit<HotQuery, 'prefix'> {
-  readonly sortBy: 'bytes' | 'requests' | 'watchers';
+  readonly sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases';
   readonly byPort: boolean;
 }
 
@@ -320,6 +324,7 @@ export interface Api {
   user: [{ name: string }, UserDetails];
   role: [{ name: string }, RoleDetails];
   'hot-keys': [HotQuery, HotKeys];
+  clients: [ClientQuery, ClientsResponse];
   sizes: [SizeQuery, PrefixSizes];
   'history-sizes': [HistoryQuery, HistorySizes];
   tenants: [object, TenantUsage];

@@ -1,13 +1,14 @@
-// Counts requests, bytes and watchers by client. Nothing is kept per client between counts.
+// Counts load, watchers and leases by client. Nothing is kept per client between counts.
 
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
-import type { GrpcCall } from '../rpc/grpc/types.ts';
+import type { GrpcCall, GrpcPeer } from '../rpc/grpc/types.ts';
 import type { ClientQuery } from './api.ts';
 import type { Counts } from './counts.ts';
 import { HeavyRows } from './heavy-rows.ts';
 import { LISTED_KEY_BYTES_MAX, STREAMS_PER_TURN } from './limits.ts';
+import { NO_LOAD, rounded, timeTap } from './time-tap.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface ClientDeps {
@@ -16,7 +17,15 @@ export interface ClientDeps {
   readonly scheduler: Scheduler;
 }
 
-const ZERO = { requests: 0, receivedBytes: 0, sentBytes: 0, watchers: 0 };
+const ZERO = { ...NO_LOAD, watchers: 0, leases: 0 };
+
+const WEIGHED: Readonly<Record<ClientQuery['sortBy'], readonly (keyof typeof ZERO)[]>> = {
+  bytes: ['receivedBytes', 'sentBytes'],
+  time: ['timeUs'],
+  requests: ['requests'],
+  watchers: ['watchers'],
+  leases: ['leases'],
+};
 
 /** A viewer without the root role sees only its own user's calls, also in the totals. */
 export async function countClients(
@@ -25,21 +34,25 @@ export async function countClients(
   viewer: Viewer,
   { durationMs, limit, sortBy, byPort }: ClientQuery,
 ): Promise<ClientsResponse> {
-  const rows = new HeavyRows(ZERO, sortBy === 'bytes' ? ['receivedBytes', 'sentBytes'] : [sortBy]);
+  const rows = new HeavyRows(ZERO, WEIGHED[sortBy]);
+  const names = new WeakMap<GrpcPeer, { readonly user: string; readonly name: string }>();
   const add = (call: GrpcCall, field: keyof typeof ZERO, amount: number): void => {
     const user = call.account?.user ?? access.nameOf(call);
     if (!viewer.isAdmin && user !== viewer.user) return;
-    const { remoteAddress, commonName } = call.peer;
-    const address = byPort ? remoteAddress : remoteAddress.replace(/:\d+$/, '');
-    const name = JSON.stringify([address, clipped(commonName), clipped(user)]);
-    rows.add(name, field, amount);
-    if (field === 'receivedBytes') rows.add(name, 'requests', 1);
+    let known = names.get(call.peer);
+    if (known?.user !== user) {
+      const { remoteAddress, commonName } = call.peer;
+      const address = byPort ? remoteAddress : remoteAddress.replace(/:\d+$/, '');
+      known = { user, name: JSON.stringify([address, clipped(commonName), clipped(user)]) };
+      names.set(call.peer, known);
+    }
+    rows.add(known.name, field, amount);
+    if (field !== 'requests') return;
+    if (call.path === '/etcdserverpb.Lease/LeaseGrant') rows.add(known.name, 'leases', 1);
+    if (call.path === '/etcdserverpb.Lease/LeaseRevoke') rows.add(known.name, 'leases', -1);
   };
   await counts.run(viewer, durationMs, () => {
-    const removeTap = grpc.addTap({
-      onReceived: (call, sizeBytes) => add(call, 'receivedBytes', sizeBytes),
-      onSent: (call, sizeBytes) => add(call, 'sentBytes', sizeBytes),
-    });
+    const removeTap = grpc.addTap(timeTap(add));
     return async () => {
       removeTap();
       let seen = 0;
@@ -54,9 +67,9 @@ export async function countClients(
   });
   const clients = rows.top(limit).map(({ name, sums }) => {
     const [address, certificate, user]: [string, string, string] = JSON.parse(name);
-    return { address, certificate, user, ...sums };
+    return { address, certificate, user, ...rounded(sums) };
   });
-  return { clients, ...rows.total };
+  return { clients, ...rounded(rows.total) };
 }
 
 function clipped(name: string): string {

@@ -6,8 +6,15 @@ import { HEAVY_ROWS_MAX } from './limits.ts';
 
 export type Sums<Field extends string> = Record<Field, number>;
 
+export interface Row<Field extends string> {
+  readonly name: string;
+  readonly sums: Sums<Field>;
+}
+
 export class HeavyRows<Field extends string> {
   readonly total: Sums<Field>;
+  /** Is given the sums of each evicted row. */
+  onEvicted: ((name: string, sums: Sums<Field>) => void) | undefined = undefined;
   readonly #zero: Sums<Field>;
   readonly #weighed: readonly Field[];
   /** A row is evicted when it has no credit left. */
@@ -32,7 +39,7 @@ export class HeavyRows<Field extends string> {
     if (this.#weighed.includes(field)) row.credit += amount;
   }
 
-  top(limit: number): { readonly name: string; readonly sums: Sums<Field> }[] {
+  top(limit: number): Row<Field>[] {
     const rows = [...this.#rows].map(([name, { sums }]) => ({
       name,
       sums,
@@ -46,7 +53,9 @@ export class HeavyRows<Field extends string> {
     const median = credits[HEAVY_ROWS_MAX / 2] ?? 0;
     for (const [name, row] of this.#rows) {
       row.credit -= median;
-      if (row.credit <= 0) this.#rows.delete(name);
+      if (row.credit > 0) continue;
+      this.#rows.delete(name);
+      this.onEvicted?.(name, row.sums);
     }
   }
 }

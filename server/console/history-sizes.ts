@@ -4,6 +4,7 @@
 import { KeyValueReader } from '../mvcc/key-value.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Binary, HistoryQuery, HistoryRow, HistorySizes, HistorySum } from './api.ts';
+import { FolderSums } from './folder-sums.ts';
 import { listed } from './intervals.ts';
 import { LISTED_REVISIONS_MAX } from './limits.ts';
 import { groupOf } from './prefix-sizes.ts';
@@ -28,7 +29,9 @@ class HistoryScan {
   readonly #query: HistoryQuery;
   readonly #revision: number;
   readonly #reader: KeyValueReader = new KeyValueReader();
-  readonly #total: HistorySum = { ...NOTHING };
+  /** What the rows are ranked by. */
+  readonly #field: keyof HistorySum;
+  readonly #folders: FolderSums<HistorySum>;
   readonly #prefixes: HistoryRow[] = [];
   readonly #keys: HistoryRow[] = [];
   #key: Binary | undefined = undefined;
@@ -43,6 +46,8 @@ class HistoryScan {
     this.#store = store;
     this.#query = query;
     this.#revision = store.revision;
+    this.#field = query.sortBy === 'bytes' ? 'historyBytes' : 'revisions';
+    this.#folders = new FolderSums<HistorySum>(query, NOTHING, (sum) => sum[this.#field]);
   }
 
   /** Counts one record. Returns the key if it has more. */
@@ -50,7 +55,7 @@ class HistoryScan {
     if (key !== this.#key) {
       this.#key = key;
       const group = this.#rowOf(this.#prefixes, groupOf(key, this.#query));
-      this.#sums = [this.#total, group, this.#rowOf(this.#keys, key)];
+      this.#sums = [...this.#folders.enter(key), group, this.#rowOf(this.#keys, key)];
       this.#list(row, 0);
     }
     const [main = Infinity, sub = 0, , version] = this.#records.slice(this.#at, this.#at + 4);
@@ -64,11 +69,14 @@ class HistoryScan {
   }
 
   result(): HistorySizes {
+    const expanded = this.#folders.expanded().map(({ name, sum }) => ({ name, ...sum }));
+    const isUsed = (row: HistoryRow): boolean => row.sizeBytes + row.revisions > 0;
     return {
-      prefixes: this.#trim(this.#prefixes).filter((row) => row.sizeBytes + row.revisions > 0),
+      prefixes: this.#trim(this.#prefixes).filter(isUsed),
       keys: this.#trim(this.#keys).filter((row) => row.revisions > 0),
-      ...this.#total,
+      ...this.#folders.total,
       revision: this.#revision,
+      expanded: expanded.filter(isUsed),
     };
   }
 
@@ -103,7 +111,7 @@ class HistoryScan {
   }
 
   #trim(rows: HistoryRow[]): HistoryRow[] {
-    const field = this.#query.sortBy === 'bytes' ? 'historyBytes' : 'revisions';
+    const field = this.#field;
     rows.sort((a, b) => b[field] - a[field] || b.sizeBytes - a.sizeBytes).splice(this.#query.limit);
     return rows;
   }

@@ -1,8 +1,8 @@
-// Counts requests or bytes by key. The handlers of the KV service are wrapped during a count and
-// restored afterwards, so requests pay nothing at other times.
+// Counts requests, bytes or time by key. The handlers of the KV service are wrapped during a count
+// and restored afterwards, so requests pay nothing at other times.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import type { KeyBytesResponse } from '../../lib/proto/gen/top.ts';
+import type { KeyBytes, KeyBytesResponse } from '../../lib/proto/gen/top.ts';
 import type { AuditRange, AuditSubject } from '../rpc/audit/audit-event.ts';
 import { ANY_KEY } from '../rpc/audit/operations.ts';
 import { subjectOf } from '../rpc/audit/request-subjects.ts';
@@ -10,11 +10,13 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { GrpcCall, RequestCall, ServiceTable } from '../rpc/grpc/types.ts';
 import { type MethodTraits, traitsOf } from '../rpc/methods.ts';
 import type { Binary, HotKeys, HotQuery, Traffic } from './api.ts';
+import { BusyPrefixes } from './busy-prefixes.ts';
 import type { Counts } from './counts.ts';
 import { FrequentKeys } from './frequent-keys.ts';
-import { HeavyRows } from './heavy-rows.ts';
+import { HeavyRows, type Row } from './heavy-rows.ts';
 import { binaryOf, bytesOf, contains, covers, listed, withPrefix } from './intervals.ts';
 import { HOT_TXN_OPS_MAX } from './limits.ts';
+import { type Load, NO_LOAD, rounded, timeTap } from './time-tap.ts';
 import type { Viewer } from './viewer.ts';
 
 type Uses = ReadonlyMap<Binary, keyof Traffic>;
@@ -59,17 +61,24 @@ export class KeyTraffic {
     return keys.top(limit);
   }
 
-  /** Like `count`, by bytes. Those of a transaction are divided evenly among its keys. */
-  async weigh(viewer: Viewer, { prefix, durationMs, limit }: HotQuery): Promise<KeyBytesResponse> {
-    const rows = new HeavyRows({ requests: 0, receivedBytes: 0, sentBytes: 0 }, [
-      'receivedBytes',
-      'sentBytes',
-    ]);
+  /** Like `count`, by bytes or time. Those of a transaction are divided evenly among its keys. */
+  async weigh(
+    viewer: Viewer,
+    { prefix, durationMs, limit }: HotQuery,
+    byTime: boolean,
+  ): Promise<KeyBytesResponse> {
+    const rows = new HeavyRows<keyof Load>(
+      NO_LOAD,
+      byTime ? ['timeUs'] : ['receivedBytes', 'sentBytes'],
+    );
+    const busy = new BusyPrefixes<keyof Load>(NO_LOAD, 'timeUs');
+    if (byTime) rows.onEvicted = (key, sums) => busy.add(key, sums);
     const calls = new WeakMap<GrpcCall, { keys: readonly Binary[]; parts: number }>();
-    const add = (call: GrpcCall, field: keyof typeof rows.total, amount: number): void => {
+    const { onReceived, ...tap } = timeTap((call, field, amount) => {
       const { keys = [], parts = 1 } = calls.get(call) ?? {};
-      for (const key of keys) rows.add(key, field, Math.ceil(amount / parts));
-    };
+      const part = field === 'timeUs' ? amount / parts : Math.ceil(amount / parts);
+      for (const key of keys) rows.add(key, field, part);
+    });
     const isReadable = ({ key, rangeEnd = EMPTY_BYTES }: AuditRange): boolean =>
       covers(viewer.read, binaryOf(key), binaryOf(rangeEnd));
     const observer: Observer = (uses, call, { ranges }) => {
@@ -77,19 +86,22 @@ export class KeyTraffic {
       if (!ranges.every(isReadable)) return;
       const keys = [...uses.keys()].filter((key) => key.startsWith(prefix)).map(listed);
       calls.set(call, { keys, parts: uses.size });
-      add(call, 'receivedBytes', call.message.length);
-      add(call, 'requests', uses.size);
+      onReceived(call, call.message.length);
     };
     await this.#counts.run(viewer, durationMs, () => {
       const stop = this.#observe(observer);
-      const removeTap = this.#grpc.addTap({ onSent: (call, size) => add(call, 'sentBytes', size) });
+      const removeTap = this.#grpc.addTap(tap);
       return () => {
         stop();
         removeTap();
       };
     });
-    const keys = rows.top(limit).map(({ name, sums }) => ({ key: bytesOf(name), ...sums }));
-    return { keys, ...rows.total };
+    const sent = ({ name, sums }: Row<keyof Load>): KeyBytes => ({
+      key: bytesOf(name),
+      ...rounded(sums),
+    });
+    const prefixes = byTime ? busy.finish(rows).slice(0, limit).map(sent) : [];
+    return { keys: rows.top(limit).map(sent), ...rounded(rows.total), prefixes };
   }
 
   /** Returns the function that removes the observer. */

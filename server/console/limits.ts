@@ -78,3 +78,24 @@ export const STREAMS_PER_TURN = 1000;
 
 /** The revisions of one key that a scan takes from the index at once. */
 export const LISTED_REVISIONS_MAX = 1024;
+
+/** The levels of a key that are summed. Kubernetes' keys have up to five. */
+export const LEVELS_MAX = 8;
+
+/** A prefix with this much of the total says too little, so its children are shown instead. */
+export const EXPANDED_FRACTION = 0.8;
+/** If the largest child has less of its parent, the parent is the answer. */
+export const EXPANDED_CHILD_FRACTION = 0.1;
+
+/** A prefix with this much of a count's time is worth a row beside the keys. */
+export const BUSY_FRACTION = 0.2;
+
+/** The estimated time for a message. A small put or get takes about this on a busy member. */
+export const RECEIVED_US = 20;
+export const SENT_US = 4;
+export const BYTES_PER_US = 500;
+/** A get took 25 µs over gRPC, and 80 to 100 µs as JSON. */
+export const GATEWAY_FACTOR = 4;
+
+/** What a lease adds to the reported size of the database, as measured with generated IDs. */
+export const LEASE_RECORD_BYTES = 55;

@@ -1,6 +1,7 @@
 // Finds the largest prefixes. Keys are visited in order, so a prefix is complete when the next
 // begins. The sums are exact, and only the largest are kept.
 import type { Binary, PrefixSize, PrefixSizes, SizeQuery } from './api.ts';
+import { FolderSums } from './folder-sums.ts';
 import { foundValue } from './found-value.ts';
 import { folderEnd, listed } from './intervals.ts';
 import type { Scanner } from './scanner.ts';
@@ -14,7 +15,7 @@ export async function measurePrefixes(
 ): Promise<PrefixSizes> {
   const { store } = scanner;
   const { revision } = store;
-  const total = { keyCount: 0, sizeBytes: 0 };
+  const folders = new FolderSums(query, { keyCount: 0, sizeBytes: 0 }, (sum) => sum.sizeBytes);
   let groups: PrefixSize[] = [];
   const largest = (): PrefixSize[] =>
     groups.sort((a, b) => b.sizeBytes - a.sizeBytes).slice(0, query.limit);
@@ -31,13 +32,14 @@ export async function measurePrefixes(
         group = { prefix, keyCount: 0, sizeBytes: 0 };
         groups.push(group);
       }
-      for (const sum of [group, total]) {
+      for (const sum of [group, ...folders.enter(key)]) {
         sum.keyCount++;
         sum.sizeBytes += sizeBytes;
       }
     },
   });
-  return { prefixes: largest(), ...total, revision };
+  const expanded = folders.expanded().map(({ name, sum }) => ({ prefix: name, ...sum }));
+  return { prefixes: largest(), ...folders.total, revision, expanded };
 }
 
 /** A key with fewer levels is a group of its own. */

@@ -7,6 +7,7 @@ import type { Api, Session } from './api.ts';
 import { readChanges } from './changes.ts';
 import {
   binary,
+  clientQueryOf,
   historyQueryOf,
   hotQueryOf,
   integer,
@@ -26,12 +27,14 @@ import { LEASES_MAX } from './limits.ts';
 import type { Monitor } from './monitor.ts';
 import { measurePrefixes } from './prefix-sizes.ts';
 import { search } from './search.ts';
+import type { TopService } from './top-service.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface RouteDeps extends LeaseDeps {
   readonly memberName: string;
   readonly auth: AuthStore;
   readonly traffic: KeyTraffic;
+  readonly countClients: TopService['countClients'];
   readonly reports: TenantReports;
   readonly monitor: Monitor;
   readonly writeLimits: Pick<Session, 'txnOpsMax' | 'requestBytesMax'>;
@@ -76,6 +79,7 @@ export function createRoutes(deps: RouteDeps): Routes {
     leases: (viewer, request) => listLeases(deps, viewer, binary(request, 'prefix')),
     'lease-times': (_, request) => leaseTimes(deps.leases, texts(request, 'ids', LEASES_MAX)),
     'hot-keys': (viewer, request) => deps.traffic.count(viewer, hotQueryOf(request)),
+    clients: (viewer, request) => deps.countClients(viewer, clientQueryOf(request)),
     sizes: (viewer, request) => measurePrefixes(scanner, viewer, sizeQueryOf(request)),
     'history-sizes': (viewer, request) => measureHistory(scanner, viewer, historyQueryOf(request)),
     ...createAccountRoutes(deps),

@@ -4,6 +4,8 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import {
+  type ClientsResponse,
+  type DatabaseSize,
   decodeClientsRequest,
   decodeHistoryRequest,
   decodeHotKeysRequest,
@@ -16,22 +18,25 @@ import {
   type HistorySize,
 } from '../../lib/proto/gen/top.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
+import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { CallAccess } from '../rpc/access.ts';
 import type { ServiceTable, UnaryCall } from '../rpc/grpc/types.ts';
-import type { HistoryRow } from './api.ts';
+import type { ClientQuery, HistoryRow, PrefixSize, SizeQuery } from './api.ts';
 import { type ClientDeps, countClients } from './client-traffic.ts';
 import { Counts } from './counts.ts';
 import { clientQueryOf, FieldError, historyQueryOf, hotQueryOf, sizeQueryOf } from './fields.ts';
 import { measureHistory } from './history-sizes.ts';
 import { binaryOf, bytesOf } from './intervals.ts';
 import { KeyTraffic } from './key-traffic.ts';
+import { LEASE_RECORD_BYTES } from './limits.ts';
 import { measurePrefixes } from './prefix-sizes.ts';
 import { Scanner } from './scanner.ts';
 import { asViewer, type Viewer } from './viewer.ts';
 
 export interface TopDeps extends ClientDeps {
   readonly store: MvccStore;
+  readonly lessor: Pick<Lessor, 'count'>;
   readonly auth: AuthStore;
   readonly access: CallAccess & ClientDeps['access'];
   readonly kv: ServiceTable;
@@ -72,8 +77,14 @@ export class TopService {
         separator: binaryOf(separator),
       });
       const sizes = await measurePrefixes(this.scanner, viewer, query);
-      const prefixes = sizes.prefixes.map((row) => ({ ...row, prefix: bytesOf(row.prefix) }));
-      return encodePrefixSizesResponse({ ...sizes, prefixes });
+      const sent = (rows: readonly PrefixSize[]) =>
+        rows.map((row) => ({ ...row, prefix: bytesOf(row.prefix) }));
+      return encodePrefixSizesResponse({
+        ...sizes,
+        prefixes: sent(sizes.prefixes),
+        expanded: sent(sizes.expanded),
+        database: this.#databaseSize(viewer, query),
+      });
     });
   }
 
@@ -81,7 +92,7 @@ export class TopService {
     return this.#answer(call, async (viewer) => {
       const request = decodeHotKeysRequest(message);
       const query = hotQueryOf({ ...request, prefix: binaryOf(request.prefix) });
-      return encodeKeyBytesResponse(await this.traffic.weigh(viewer, query));
+      return encodeKeyBytesResponse(await this.traffic.weigh(viewer, query, request.byTime));
     });
   }
 
@@ -93,12 +104,18 @@ export class TopService {
         prefix: binaryOf(prefix),
         separator: binaryOf(separator),
       });
-      const { prefixes, keys, ...total } = await measureHistory(this.scanner, viewer, query);
+      const { prefixes, keys, expanded, ...total } = await measureHistory(
+        this.scanner,
+        viewer,
+        query,
+      );
       const sent = (row: HistoryRow): HistorySize => ({ ...row, name: bytesOf(row.name) });
       return encodeHistoryResponse({
         prefixes: prefixes.map(sent),
         keys: keys.map(sent),
         ...total,
+        expanded: expanded.map(sent),
+        database: this.#databaseSize(viewer, query),
       });
     });
   }
@@ -106,8 +123,23 @@ export class TopService {
   clients(call: UnaryCall, message: Uint8Array): Promise<void> {
     return this.#answer(call, async (viewer) => {
       const query = clientQueryOf(decodeClientsRequest(message));
-      return encodeClientsResponse(await countClients(this.#deps, this.#counts, viewer, query));
+      return encodeClientsResponse(await this.countClients(viewer, query));
     });
+  }
+
+  readonly countClients = (viewer: Viewer, query: ClientQuery): Promise<ClientsResponse> =>
+    countClients(this.#deps, this.#counts, viewer, query);
+
+  /** It can be compared only with a scan of all keys. */
+  #databaseSize({ isAdmin }: Viewer, { prefix }: SizeQuery): DatabaseSize | undefined {
+    if (!isAdmin || prefix !== '') return undefined;
+    const { store, lessor } = this.#deps;
+    return {
+      sizeBytes: store.backend.sizeBytes(),
+      inUseBytes: store.backend.sizeInUseBytes(),
+      leases: lessor.count,
+      leaseBytes: lessor.count * LEASE_RECORD_BYTES,
+    };
   }
 
   async #answer(call: UnaryCall, work: (viewer: Viewer) => Promise<Uint8Array>): Promise<void> {

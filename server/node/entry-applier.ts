@@ -4,6 +4,7 @@
 import { assert, broken, must } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
+import type { Clock } from '../../lib/base/clock.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
@@ -53,6 +54,7 @@ export class EntryApplier {
   readonly #backend: Backend;
   readonly #proposals: Proposals;
   readonly #events: EntryEvents;
+  readonly #clock: Clock | undefined;
   /** Everything up to here is in the store. */
   #appliedIndex: number;
   #appliedTerm: number;
@@ -67,6 +69,8 @@ export class EntryApplier {
       readonly backend: Backend;
       readonly proposals: Proposals;
       readonly events: EntryEvents;
+      /** Times the work for this member's callers. */
+      readonly clock?: Clock;
     },
     position: { readonly index: number; readonly term: number },
   ) {
@@ -74,6 +78,7 @@ export class EntryApplier {
     this.#backend = deps.backend;
     this.#proposals = deps.proposals;
     this.#events = deps.events;
+    this.#clock = deps.clock;
     this.#appliedIndex = position.index;
     this.#appliedTerm = position.term;
   }
@@ -137,7 +142,10 @@ export class EntryApplier {
   step(): boolean {
     const { job, entry, proposal } = must(this.#begun, 'an entry is being applied');
     try {
-      if (!job.step()) return false;
+      const startMs = this.#nowMs();
+      const isDone = job.step();
+      proposal?.addWork(this.#nowMs() - startMs);
+      if (!isDone) return false;
     } catch (cause) {
       throw applyError(entry, cause);
     }
@@ -237,10 +245,18 @@ export class EntryApplier {
       this.#begun = { job, entry, proposal };
       return false;
     }
+    // A put is too short to be worth timing.
+    const isTimed = needsResponse && command.kind !== 'put';
+    const startMs = isTimed ? this.#nowMs() : 0;
     const outcome: ApplyOutcome = this.#applier.apply(command, needsResponse, identity);
+    if (isTimed) proposal.addWork(this.#nowMs() - startMs);
     this.#lastOutcome = outcome;
     if (needsResponse) this.#settle(proposal, outcome);
     return true;
+  }
+
+  #nowMs(): number {
+    return this.#clock?.monotonicMs() ?? 0;
   }
 
   #settle(proposal: Proposal, outcome: ApplyOutcome): void {

@@ -51,8 +51,8 @@ export class KvReader {
   ): void {
     if (!this.#isSmall(request))
       this.#rangeInSlices(request, this.#timed(request, done, askedMs), caller);
-    else if (askedMs === undefined) this.#rangeAlone(request, done);
-    else this.#rangeOfTurn(request, done, askedMs);
+    else if (askedMs === undefined) this.#rangeAlone(request, done, caller);
+    else this.#rangeOfTurn(request, done, askedMs, caller);
   }
 
   /** Records a range request that failed to get a read index. */
@@ -68,7 +68,8 @@ export class KvReader {
       return;
     }
     const result = this.#attempt(() => readTxn(this.#store, request));
-    this.#endTxn(request, result, startMs);
+    const tookMs = this.#endTxn(request, result, startMs);
+    caller?.addWork?.(tookMs);
     done(result);
   }
 
@@ -78,10 +79,12 @@ export class KvReader {
   }
 
   /** The same read as `range` without a total, for streams that count by themselves. */
-  chunk(request: RangeRequest): LoadedRange | EtcdError {
+  chunk(request: RangeRequest, caller?: ReadCaller): LoadedRange | EtcdError {
     const startMs = this.#clock.monotonicMs();
     const result = this.#attempt(() => executeRange(this.#store, request, false));
-    this.#durations.range(!isEtcdError(result), this.#clock.monotonicMs() - startMs);
+    const tookMs = this.#clock.monotonicMs() - startMs;
+    this.#durations.range(!isEtcdError(result), tookMs);
+    caller?.addWork?.(tookMs);
     return result;
   }
 
@@ -91,15 +94,29 @@ export class KvReader {
   }
 
   /** Reads one of a turn's ranges, which share two clock readings. */
-  #rangeOfTurn(request: RangeRequest, done: ReadDone<RangeResult>, askedMs: number): void {
+  #rangeOfTurn(
+    request: RangeRequest,
+    done: ReadDone<RangeResult>,
+    askedMs: number,
+    caller: ReadCaller | undefined,
+  ): void {
     this.#durations.beginRange(this.#clock);
-    const result = this.#attempt(() => executeRange(this.#store, request));
+    const result = this.#readSmall(request, caller);
     done(result);
     this.#durations.endRange(!isEtcdError(result), askedMs);
     // Read the clock again only for a request that was already slow when the turn began.
     if (this.#durations.rangesFromMs - askedMs > this.#slow.warningMs) {
       this.#slow.range(request, result, this.#clock.monotonicMs() - askedMs);
     }
+  }
+
+  /** The read of one key is too short to be worth timing. */
+  #readSmall(request: RangeRequest, caller: ReadCaller | undefined): RangeResult | EtcdError {
+    const isTimed = request.rangeEnd.length > 0;
+    const startMs = isTimed ? this.#clock.monotonicMs() : 0;
+    const result = this.#attempt(() => executeRange(this.#store, request));
+    if (isTimed) caller?.addWork?.(this.#clock.monotonicMs() - startMs);
+    return result;
   }
 
   /** While a transaction is partly applied, a range's keys must be counted one by one. */
@@ -110,9 +127,13 @@ export class KvReader {
     );
   }
 
-  #rangeAlone(request: RangeRequest, done: ReadDone<RangeResult>): void {
+  #rangeAlone(
+    request: RangeRequest,
+    done: ReadDone<RangeResult>,
+    caller: ReadCaller | undefined,
+  ): void {
     const startMs = this.#clock.monotonicMs();
-    const result = this.#attempt(() => executeRange(this.#store, request));
+    const result = this.#readSmall(request, caller);
     const tookMs = this.#clock.monotonicMs() - startMs;
     this.#durations.range(!isEtcdError(result), tookMs);
     this.#durations.request('range', !isEtcdError(result), tookMs);
@@ -165,10 +186,12 @@ export class KvReader {
     else this.#sliced.begin(job, finish, caller);
   }
 
-  #endTxn(request: TxnRequest, result: TxnResult | EtcdError, startMs: number): void {
+  /** Returns the duration. */
+  #endTxn(request: TxnRequest, result: TxnResult | EtcdError, startMs: number): number {
     const tookMs = this.#clock.monotonicMs() - startMs;
     this.#durations.request('readonlyTxn', !isEtcdError(result), tookMs);
     if (tookMs > this.#slow.warningMs) this.#slow.readTxn(request, result, tookMs);
+    return tookMs;
   }
 
   #attempt<T>(read: () => T): T | EtcdError {

@@ -108,6 +108,7 @@ export interface NodeDeps {
 export class Node implements Proposer {
   readonly background: Background;
   readonly applier: Applier;
+  readonly slow: SlowRequests;
   readonly stalls: StallGuard;
   readonly leadership: Leadership;
   readonly contact: LeaderContact;
@@ -128,7 +129,6 @@ export class Node implements Proposer {
   readonly #snapshots: SnapshotKeeper;
   readonly #confChanges: ConfChanges;
   readonly #noSpace: NoSpaceAlarm;
-  readonly #slow: SlowRequests;
   #softState: SoftState = { leader: 0n, role: 'follower' };
   /** When this member last became the leader, on the monotonic clock. */
   #electedMs = Number.NEGATIVE_INFINITY;
@@ -179,7 +179,7 @@ export class Node implements Proposer {
       isRaised: () => this.applier.hasNoSpace,
       propose: (done) => proposeNoSpace(this, deps, options.quotaBytes, done),
     });
-    this.#slow = new SlowRequests(options.warningApplyMs, deps.logger, deps.metrics.slowApplies);
+    this.slow = new SlowRequests(options.warningApplyMs, deps.logger, deps.metrics.slowApplies);
     this.#queue = this.#createApplyQueue();
     this.#loop = this.#createLoop();
   }
@@ -508,8 +508,8 @@ export class Node implements Proposer {
   #createEntryApplier(): EntryApplier {
     return new EntryApplier(
       {
+        ...this.#deps,
         applier: this.applier,
-        backend: this.#deps.backend,
         proposals: this.#proposals,
         events: {
           onTermStarted: (term) => this.#onTermStarted(term),
@@ -530,7 +530,7 @@ export class Node implements Proposer {
   #createApplyQueue(): ApplyQueue {
     return new ApplyQueue(this.#entries, {
       ...this.#deps,
-      slow: this.#slow,
+      slow: this.slow,
       watchHub: this.#deps.store.watchHub,
       onApplied: (index) => this.#deps.raft.applied(index),
       onLateApplied: () => this.#loop.wake(),

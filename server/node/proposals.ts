@@ -13,7 +13,7 @@ import { PENDING_PROPOSALS_MAX, PROMPT_WRITE_MS_MAX } from './limits.ts';
 import type { ReadCaller } from './sliced-reads.ts';
 
 /** The call that a request came with. */
-export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows'> {
+export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows' | 'addWork'> {
   /** It was canceled, has timed out, or has lost its connection. */
   readonly finished: boolean;
   /** It was ended so that its client repeats it, which is not a failure yet. */
@@ -79,6 +79,10 @@ export class Proposal {
 
   openRows(): Hold | undefined {
     return this.listener?.caller?.openRows?.();
+  }
+
+  addWork(tookMs: number): void {
+    this.listener?.caller?.addWork?.(tookMs);
   }
 }
 

@@ -23,6 +23,8 @@ export interface ReadCaller {
   readonly spareBytes?: number | undefined;
   /** Where a read counts its rows. */
   openRows?(): Hold | undefined;
+  /** Is told the time that was spent on it, without that of waiting. */
+  addWork?(tookMs: number): void;
 }
 
 export type ReadDone<R> = (result: R | EtcdError) => void;
@@ -79,7 +81,9 @@ class SlicedRead<R> {
    * afterwards, `onRoom` will be called. Without `onRoom` it never waits.
    */
   slice(store: MvccStore, clock: Clock, onRoom: (() => void) | undefined): boolean {
-    const result = this.#advance(store, clock, onRoom);
+    const startMs = clock.monotonicMs();
+    const result = this.#advance(store, clock, startMs + this.sliceMs, onRoom);
+    this.#caller?.addWork?.(clock.monotonicMs() - startMs);
     if (result === undefined) return false;
     this.#hold?.resize(0);
     this.#job.close();
@@ -107,13 +111,13 @@ class SlicedRead<R> {
   #advance(
     store: MvccStore,
     clock: Clock,
+    endMs: number,
     onRoom: (() => void) | undefined,
   ): R | EtcdError | undefined {
     if (this.#caller?.finished) return new EtcdError('canceled');
     // Rows found before the store was replaced are invalid.
     if (!store.isReady || store.epoch !== this.#epoch) return new EtcdError('timeout');
     if (this.#pin?.isLost === true) return new EtcdError('timeout');
-    const endMs = clock.monotonicMs() + this.sliceMs;
     try {
       do {
         this.isWaiting = !this.#mayStep(onRoom);

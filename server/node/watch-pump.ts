@@ -7,7 +7,15 @@ import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { ACCEPTING_SLICE_INTERVAL_MS, BACKGROUND_SLICE_MS } from './limits.ts';
 
+/** A client's stream whose watchers may be reading old revisions. */
+export interface Replay {
+  readonly isReplaying: boolean;
+  addWork(tookMs: number): void;
+}
+
 export class WatchPump {
+  /** They share the reading, so each slice is charged to the next of them in rotation. */
+  readonly replays: Set<Replay> = new Set();
   readonly #hub: WatchHub;
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
@@ -57,11 +65,24 @@ export class WatchPump {
     }
     this.#startedMs = startMs;
     const endMs = startMs + BACKGROUND_SLICE_MS;
+    const payer = this.#nextReplay();
     let more = true;
     while (more && this.#clock.monotonicMs() < endMs) more = this.#hub.step();
     this.#slowCount = this.#hub.slowCount;
-    noteOutputTime(this.#clock.monotonicMs() - startMs);
+    const tookMs = this.#clock.monotonicMs() - startMs;
+    noteOutputTime(tookMs);
+    payer?.addWork(tookMs);
     this.#flush();
     if (more) this.#schedule();
+  }
+
+  #nextReplay(): Replay | undefined {
+    for (const replay of this.replays) {
+      this.replays.delete(replay);
+      if (!replay.isReplaying) continue;
+      this.replays.add(replay);
+      return replay;
+    }
+    return undefined;
   }
 }

@@ -75,7 +75,7 @@ export interface KvReader {
     caller?: ReadCaller,
   ): void;
   /** Reads a small part of a range, without a total. */
-  chunk(request: RangeRequest): LoadedRange | EtcdError;
+  chunk(request: RangeRequest, caller?: ReadCaller): LoadedRange | EtcdError;
   /** The same response with its values left in the store. To be called when it is received. */
   unload<R extends OpResult>(result: R): R;
   /** Schedules `read` with the other large reads. */

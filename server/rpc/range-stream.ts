@@ -41,7 +41,7 @@ export interface RangeStreamDeps {
       caller: ReadCaller,
     ): void;
     /** Reads a small part of a range, without a total. */
-    chunk(request: RangeRequest): LoadedRange | EtcdError;
+    chunk(request: RangeRequest, caller?: ReadCaller): LoadedRange | EtcdError;
     inTurn(read: () => void, caller?: ReadCaller): void;
   };
   readonly header: HeaderEncoder;
@@ -201,7 +201,7 @@ class RangeStream implements ServerStreamListener {
     if (this.#call.spareBytes < Infinity)
       this.#chunkKeys = Math.min(this.#chunkKeys, this.#stepKeys);
     const limit = Math.min(this.#chunkKeys, this.#limit - this.#sentKeys);
-    return this.#deps.reader.chunk({ ...this.#request, limit });
+    return this.#deps.reader.chunk({ ...this.#request, limit }, this.#call);
   }
 
   /** False when the stream ended or the client has to catch up first. */

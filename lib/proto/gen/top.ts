@@ -18,6 +18,7 @@ export interface HotKeysRequest {
   readonly prefix: Uint8Array;
   readonly durationMs: number;
   readonly limit: number;
+  readonly byTime: boolean;
 }
 
 export function createHotKeysRequest(partial: Partial<HotKeysRequest> = {}): HotKeysRequest {
@@ -25,6 +26,7 @@ export function createHotKeysRequest(partial: Partial<HotKeysRequest> = {}): Hot
     prefix: partial.prefix ?? EMPTY_BYTES,
     durationMs: partial.durationMs ?? 0,
     limit: partial.limit ?? 0,
+    byTime: partial.byTime ?? false,
   };
 }
 
@@ -33,6 +35,7 @@ export function readHotKeysRequest(r: Reader, end: number): HotKeysRequest {
   let prefix: Uint8Array = EMPTY_BYTES;
   let durationMs = 0;
   let limit = 0;
+  let byTime = false;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -48,12 +51,16 @@ export function readHotKeysRequest(r: Reader, end: number): HotKeysRequest {
         limit = r.int64();
         break;
       }
+      case 32: {
+        byTime = r.bool();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('HotKeysRequest: field beyond the end');
-  return { prefix, durationMs, limit };
+  return { prefix, durationMs, limit, byTime };
 }
 
 export function decodeHotKeysRequest(
@@ -69,6 +76,7 @@ export function sizeHotKeysRequest(m: HotKeysRequest): number {
   if (m.prefix.length > 0) size += 1 + sizeBytes(m.prefix);
   if (m.durationMs !== 0) size += 1 + sizeInt64(m.durationMs);
   if (m.limit !== 0) size += 1 + sizeInt64(m.limit);
+  if (m.byTime) size += 1 + 1;
   return size;
 }
 
@@ -85,6 +93,10 @@ export function writeHotKeysRequest(m: HotKeysRequest, out: Uint8Array, offset: 
   if (m.limit !== 0) {
     out[o++] = 24;
     o = writeInt64(m.limit, out, o);
+  }
+  if (m.byTime) {
+    out[o++] = 32;
+    out[o++] = m.byTime ? 1 : 0;
   }
   return o;
 }
@@ -436,11 +448,106 @@ export function encodePrefixSize(m: PrefixSize): Uint8Array {
   return out;
 }
 
+export interface DatabaseSize {
+  readonly sizeBytes: number;
+  readonly inUseBytes: number;
+  readonly leases: number;
+  readonly leaseBytes: number;
+}
+
+export function createDatabaseSize(partial: Partial<DatabaseSize> = {}): DatabaseSize {
+  return {
+    sizeBytes: partial.sizeBytes ?? 0,
+    inUseBytes: partial.inUseBytes ?? 0,
+    leases: partial.leases ?? 0,
+    leaseBytes: partial.leaseBytes ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readDatabaseSize(r: Reader, end: number): DatabaseSize {
+  let sizeBytes = 0;
+  let inUseBytes = 0;
+  let leases = 0;
+  let leaseBytes = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8: {
+        sizeBytes = r.int64();
+        break;
+      }
+      case 16: {
+        inUseBytes = r.int64();
+        break;
+      }
+      case 24: {
+        leases = r.int64();
+        break;
+      }
+      case 32: {
+        leaseBytes = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('DatabaseSize: field beyond the end');
+  return { sizeBytes, inUseBytes, leases, leaseBytes };
+}
+
+export function decodeDatabaseSize(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): DatabaseSize {
+  return readDatabaseSize(new Reader(bytes, start, end), end);
+}
+
+export function sizeDatabaseSize(m: DatabaseSize): number {
+  let size = 0;
+  if (m.sizeBytes !== 0) size += 1 + sizeInt64(m.sizeBytes);
+  if (m.inUseBytes !== 0) size += 1 + sizeInt64(m.inUseBytes);
+  if (m.leases !== 0) size += 1 + sizeInt64(m.leases);
+  if (m.leaseBytes !== 0) size += 1 + sizeInt64(m.leaseBytes);
+  return size;
+}
+
+export function writeDatabaseSize(m: DatabaseSize, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.sizeBytes !== 0) {
+    out[o++] = 8;
+    o = writeInt64(m.sizeBytes, out, o);
+  }
+  if (m.inUseBytes !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.inUseBytes, out, o);
+  }
+  if (m.leases !== 0) {
+    out[o++] = 24;
+    o = writeInt64(m.leases, out, o);
+  }
+  if (m.leaseBytes !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.leaseBytes, out, o);
+  }
+  return o;
+}
+
+export function encodeDatabaseSize(m: DatabaseSize): Uint8Array {
+  const out = allocateBytes(sizeDatabaseSize(m));
+  writeDatabaseSize(m, out, 0);
+  return out;
+}
+
 export interface PrefixSizesResponse {
   readonly prefixes: readonly PrefixSize[];
   readonly keyCount: number;
   readonly sizeBytes: number;
   readonly revision: number;
+  readonly expanded: readonly PrefixSize[];
+  readonly database: DatabaseSize | undefined;
 }
 
 export function createPrefixSizesResponse(partial: Partial<PrefixSizesResponse> = {}): PrefixSizesResponse {
@@ -449,6 +556,8 @@ export function createPrefixSizesResponse(partial: Partial<PrefixSizesResponse> 
     keyCount: partial.keyCount ?? 0,
     sizeBytes: partial.sizeBytes ?? 0,
     revision: partial.revision ?? 0,
+    expanded: partial.expanded ?? [],
+    database: partial.database,
   };
 }
 
@@ -458,6 +567,8 @@ export function readPrefixSizesResponse(r: Reader, end: number): PrefixSizesResp
   let keyCount = 0;
   let sizeBytes = 0;
   let revision = 0;
+  const expanded: PrefixSize[] = [];
+  let database: DatabaseSize | undefined;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -478,12 +589,22 @@ export function readPrefixSizesResponse(r: Reader, end: number): PrefixSizesResp
         revision = r.int64();
         break;
       }
+      case 42: {
+        expanded.push(readPrefixSize(r, r.open()));
+        r.depth--;
+        break;
+      }
+      case 50: {
+        database = readDatabaseSize(r, r.open());
+        r.depth--;
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('PrefixSizesResponse: field beyond the end');
-  return { prefixes, keyCount, sizeBytes, revision };
+  return { prefixes, keyCount, sizeBytes, revision, expanded, database };
 }
 
 export function decodePrefixSizesResponse(
@@ -503,6 +624,14 @@ export function sizePrefixSizesResponse(m: PrefixSizesResponse): number {
   if (m.keyCount !== 0) size += 1 + sizeInt64(m.keyCount);
   if (m.sizeBytes !== 0) size += 1 + sizeInt64(m.sizeBytes);
   if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  for (const item of m.expanded) {
+    const inner = sizePrefixSize(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
+  if (m.database !== undefined) {
+    const inner = sizeDatabaseSize(m.database);
+    size += 1 + sizeUint32(inner) + inner;
+  }
   return size;
 }
 
@@ -525,6 +654,16 @@ export function writePrefixSizesResponse(m: PrefixSizesResponse, out: Uint8Array
     out[o++] = 32;
     o = writeInt64(m.revision, out, o);
   }
+  for (const item of m.expanded) {
+    out[o++] = 42;
+    o = writeUint32(sizePrefixSize(item), out, o);
+    o = writePrefixSize(item, out, o);
+  }
+  if (m.database !== undefined) {
+    out[o++] = 50;
+    o = writeUint32(sizeDatabaseSize(m.database), out, o);
+    o = writeDatabaseSize(m.database, out, o);
+  }
   return o;
 }
 
@@ -539,6 +678,7 @@ export interface KeyBytes {
   readonly requests: number;
   readonly receivedBytes: number;
   readonly sentBytes: number;
+  readonly timeUs: number;
 }
 
 export function createKeyBytes(partial: Partial<KeyBytes> = {}): KeyBytes {
@@ -547,6 +687,7 @@ export function createKeyBytes(partial: Partial<KeyBytes> = {}): KeyBytes {
     requests: partial.requests ?? 0,
     receivedBytes: partial.receivedBytes ?? 0,
     sentBytes: partial.sentBytes ?? 0,
+    timeUs: partial.timeUs ?? 0,
   };
 }
 
@@ -556,6 +697,7 @@ export function readKeyBytes(r: Reader, end: number): KeyBytes {
   let requests = 0;
   let receivedBytes = 0;
   let sentBytes = 0;
+  let timeUs = 0;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -575,12 +717,16 @@ export function readKeyBytes(r: Reader, end: number): KeyBytes {
         sentBytes = r.int64();
         break;
       }
+      case 40: {
+        timeUs = r.int64();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('KeyBytes: field beyond the end');
-  return { key, requests, receivedBytes, sentBytes };
+  return { key, requests, receivedBytes, sentBytes, timeUs };
 }
 
 export function decodeKeyBytes(
@@ -597,6 +743,7 @@ export function sizeKeyBytes(m: KeyBytes): number {
   if (m.requests !== 0) size += 1 + sizeInt64(m.requests);
   if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
   if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  if (m.timeUs !== 0) size += 1 + sizeInt64(m.timeUs);
   return size;
 }
 
@@ -618,6 +765,10 @@ export function writeKeyBytes(m: KeyBytes, out: Uint8Array, offset: number): num
     out[o++] = 32;
     o = writeInt64(m.sentBytes, out, o);
   }
+  if (m.timeUs !== 0) {
+    out[o++] = 40;
+    o = writeInt64(m.timeUs, out, o);
+  }
   return o;
 }
 
@@ -632,6 +783,8 @@ export interface KeyBytesResponse {
   readonly requests: number;
   readonly receivedBytes: number;
   readonly sentBytes: number;
+  readonly timeUs: number;
+  readonly prefixes: readonly KeyBytes[];
 }
 
 export function createKeyBytesResponse(partial: Partial<KeyBytesResponse> = {}): KeyBytesResponse {
@@ -640,6 +793,8 @@ export function createKeyBytesResponse(partial: Partial<KeyBytesResponse> = {}):
     requests: partial.requests ?? 0,
     receivedBytes: partial.receivedBytes ?? 0,
     sentBytes: partial.sentBytes ?? 0,
+    timeUs: partial.timeUs ?? 0,
+    prefixes: partial.prefixes ?? [],
   };
 }
 
@@ -649,6 +804,8 @@ export function readKeyBytesResponse(r: Reader, end: number): KeyBytesResponse {
   let requests = 0;
   let receivedBytes = 0;
   let sentBytes = 0;
+  let timeUs = 0;
+  const prefixes: KeyBytes[] = [];
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -669,12 +826,21 @@ export function readKeyBytesResponse(r: Reader, end: number): KeyBytesResponse {
         sentBytes = r.int64();
         break;
       }
+      case 40: {
+        timeUs = r.int64();
+        break;
+      }
+      case 50: {
+        prefixes.push(readKeyBytes(r, r.open()));
+        r.depth--;
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('KeyBytesResponse: field beyond the end');
-  return { keys, requests, receivedBytes, sentBytes };
+  return { keys, requests, receivedBytes, sentBytes, timeUs, prefixes };
 }
 
 export function decodeKeyBytesResponse(
@@ -694,6 +860,11 @@ export function sizeKeyBytesResponse(m: KeyBytesResponse): number {
   if (m.requests !== 0) size += 1 + sizeInt64(m.requests);
   if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
   if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  if (m.timeUs !== 0) size += 1 + sizeInt64(m.timeUs);
+  for (const item of m.prefixes) {
+    const inner = sizeKeyBytes(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
   return size;
 }
 
@@ -715,6 +886,15 @@ export function writeKeyBytesResponse(m: KeyBytesResponse, out: Uint8Array, offs
   if (m.sentBytes !== 0) {
     out[o++] = 32;
     o = writeInt64(m.sentBytes, out, o);
+  }
+  if (m.timeUs !== 0) {
+    out[o++] = 40;
+    o = writeInt64(m.timeUs, out, o);
+  }
+  for (const item of m.prefixes) {
+    out[o++] = 50;
+    o = writeUint32(sizeKeyBytes(item), out, o);
+    o = writeKeyBytes(item, out, o);
   }
   return o;
 }
@@ -930,6 +1110,8 @@ export interface HistoryResponse {
   readonly revisions: number;
   readonly historyBytes: number;
   readonly revision: number;
+  readonly expanded: readonly HistorySize[];
+  readonly database: DatabaseSize | undefined;
 }
 
 export function createHistoryResponse(partial: Partial<HistoryResponse> = {}): HistoryResponse {
@@ -940,6 +1122,8 @@ export function createHistoryResponse(partial: Partial<HistoryResponse> = {}): H
     revisions: partial.revisions ?? 0,
     historyBytes: partial.historyBytes ?? 0,
     revision: partial.revision ?? 0,
+    expanded: partial.expanded ?? [],
+    database: partial.database,
   };
 }
 
@@ -951,6 +1135,8 @@ export function readHistoryResponse(r: Reader, end: number): HistoryResponse {
   let revisions = 0;
   let historyBytes = 0;
   let revision = 0;
+  const expanded: HistorySize[] = [];
+  let database: DatabaseSize | undefined;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -980,12 +1166,22 @@ export function readHistoryResponse(r: Reader, end: number): HistoryResponse {
         revision = r.int64();
         break;
       }
+      case 58: {
+        expanded.push(readHistorySize(r, r.open()));
+        r.depth--;
+        break;
+      }
+      case 66: {
+        database = readDatabaseSize(r, r.open());
+        r.depth--;
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('HistoryResponse: field beyond the end');
-  return { prefixes, keys, sizeBytes, revisions, historyBytes, revision };
+  return { prefixes, keys, sizeBytes, revisions, historyBytes, revision, expanded, database };
 }
 
 export function decodeHistoryResponse(
@@ -1010,6 +1206,14 @@ export function sizeHistoryResponse(m: HistoryResponse): number {
   if (m.revisions !== 0) size += 1 + sizeInt64(m.revisions);
   if (m.historyBytes !== 0) size += 1 + sizeInt64(m.historyBytes);
   if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  for (const item of m.expanded) {
+    const inner = sizeHistorySize(item);
+    size += 1 + sizeUint32(inner) + inner;
+  }
+  if (m.database !== undefined) {
+    const inner = sizeDatabaseSize(m.database);
+    size += 1 + sizeUint32(inner) + inner;
+  }
   return size;
 }
 
@@ -1040,6 +1244,16 @@ export function writeHistoryResponse(m: HistoryResponse, out: Uint8Array, offset
   if (m.revision !== 0) {
     out[o++] = 48;
     o = writeInt64(m.revision, out, o);
+  }
+  for (const item of m.expanded) {
+    out[o++] = 58;
+    o = writeUint32(sizeHistorySize(item), out, o);
+    o = writeHistorySize(item, out, o);
+  }
+  if (m.database !== undefined) {
+    out[o++] = 66;
+    o = writeUint32(sizeDatabaseSize(m.database), out, o);
+    o = writeDatabaseSize(m.database, out, o);
   }
   return o;
 }
@@ -1151,6 +1365,8 @@ export interface ClientLoad {
   readonly receivedBytes: number;
   readonly sentBytes: number;
   readonly watchers: number;
+  readonly timeUs: number;
+  readonly leases: number;
 }
 
 export function createClientLoad(partial: Partial<ClientLoad> = {}): ClientLoad {
@@ -1162,6 +1378,8 @@ export function createClientLoad(partial: Partial<ClientLoad> = {}): ClientLoad 
     receivedBytes: partial.receivedBytes ?? 0,
     sentBytes: partial.sentBytes ?? 0,
     watchers: partial.watchers ?? 0,
+    timeUs: partial.timeUs ?? 0,
+    leases: partial.leases ?? 0,
   };
 }
 
@@ -1174,6 +1392,8 @@ export function readClientLoad(r: Reader, end: number): ClientLoad {
   let receivedBytes = 0;
   let sentBytes = 0;
   let watchers = 0;
+  let timeUs = 0;
+  let leases = 0;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -1205,12 +1425,20 @@ export function readClientLoad(r: Reader, end: number): ClientLoad {
         watchers = r.int64();
         break;
       }
+      case 64: {
+        timeUs = r.int64();
+        break;
+      }
+      case 72: {
+        leases = r.int64();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('ClientLoad: field beyond the end');
-  return { address, certificate, user, requests, receivedBytes, sentBytes, watchers };
+  return { address, certificate, user, requests, receivedBytes, sentBytes, watchers, timeUs, leases };
 }
 
 export function decodeClientLoad(
@@ -1230,6 +1458,8 @@ export function sizeClientLoad(m: ClientLoad): number {
   if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
   if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
   if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
+  if (m.timeUs !== 0) size += 1 + sizeInt64(m.timeUs);
+  if (m.leases !== 0) size += 1 + sizeInt64(m.leases);
   return size;
 }
 
@@ -1263,6 +1493,14 @@ export function writeClientLoad(m: ClientLoad, out: Uint8Array, offset: number):
     out[o++] = 56;
     o = writeInt64(m.watchers, out, o);
   }
+  if (m.timeUs !== 0) {
+    out[o++] = 64;
+    o = writeInt64(m.timeUs, out, o);
+  }
+  if (m.leases !== 0) {
+    out[o++] = 72;
+    o = writeInt64(m.leases, out, o);
+  }
   return o;
 }
 
@@ -1278,6 +1516,8 @@ export interface ClientsResponse {
   readonly receivedBytes: number;
   readonly sentBytes: number;
   readonly watchers: number;
+  readonly timeUs: number;
+  readonly leases: number;
 }
 
 export function createClientsResponse(partial: Partial<ClientsResponse> = {}): ClientsResponse {
@@ -1287,6 +1527,8 @@ export function createClientsResponse(partial: Partial<ClientsResponse> = {}): C
     receivedBytes: partial.receivedBytes ?? 0,
     sentBytes: partial.sentBytes ?? 0,
     watchers: partial.watchers ?? 0,
+    timeUs: partial.timeUs ?? 0,
+    leases: partial.leases ?? 0,
   };
 }
 
@@ -1297,6 +1539,8 @@ export function readClientsResponse(r: Reader, end: number): ClientsResponse {
   let receivedBytes = 0;
   let sentBytes = 0;
   let watchers = 0;
+  let timeUs = 0;
+  let leases = 0;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -1321,12 +1565,20 @@ export function readClientsResponse(r: Reader, end: number): ClientsResponse {
         watchers = r.int64();
         break;
       }
+      case 48: {
+        timeUs = r.int64();
+        break;
+      }
+      case 56: {
+        leases = r.int64();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('ClientsResponse: field beyond the end');
-  return { clients, requests, receivedBytes, sentBytes, watchers };
+  return { clients, requests, receivedBytes, sentBytes, watchers, timeUs, leases };
 }
 
 export function decodeClientsResponse(
@@ -1347,6 +1599,8 @@ export function sizeClientsResponse(m: ClientsResponse): number {
   if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
   if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
   if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
+  if (m.timeUs !== 0) size += 1 + sizeInt64(m.timeUs);
+  if (m.leases !== 0) size += 1 + sizeInt64(m.leases);
   return size;
 }
 
@@ -1372,6 +1626,14 @@ export function writeClientsResponse(m: ClientsResponse, out: Uint8Array, offset
   if (m.watchers !== 0) {
     out[o++] = 40;
     o = writeInt64(m.watchers, out, o);
+  }
+  if (m.timeUs !== 0) {
+    out[o++] = 48;
+    o = writeInt64(m.timeUs, out, o);
+  }
+  if (m.leases !== 0) {
+    out[o++] = 56;
+    o = writeInt64(m.leases, out, o);
   }
   return o;
 }

@@ -41,7 +41,7 @@ export async function openConsole(
   logger: Logger,
 ): Promise<Listeners> {
   const { config, auth, lessor, access } = member;
-  const { scanner, traffic } = await services.top.load();
+  const { scanner, traffic, countClients } = await services.top.load();
   // A separate gateway, because the client port's may be disabled.
   const gateway = createGateway(services, config, true);
   gateway.serve();
@@ -66,6 +66,7 @@ export async function openConsole(
       leases,
       scanner,
       traffic,
+      countClients,
       monitor,
       writeLimits,
     }),

@@ -87,7 +87,7 @@ export function createServices(
   logging: Logging,
   { tracing, audit, unsupportedMembers, areWritesStuck }: ServiceExtras,
 ): Services {
-  const { storage, node, store, config, access, host } = member;
+  const { storage, node, store, config, access, host, auth, lessor } = member;
   const { nodeId, clusterId } = storage.metadata;
   const time = timeOf(host);
   // etcd: the term of the last applied entry, not that of an election that may fail.
@@ -129,6 +129,7 @@ export function createServices(
     createWatchService({
       ...shared,
       hub: store.watchHub,
+      replays: member.watchPump.replays,
       redirects: config.redirectWatchesWhenCutOff ? redirects : undefined,
       openShare: tenancy.openShare,
       onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
@@ -137,7 +138,7 @@ export function createServices(
       everyProgressInterval: (task) => everyProgressInterval(member, task),
     }),
   );
-  const rights = new LeaseRights({ ...time, lessor: member.lessor, rules: access.rules });
+  const rights = new LeaseRights({ ...time, lessor, rules: access.rules });
   register(createLeaseService({ ...shared, leases, rights, revision, redirects, stranded }));
   const queues = { store: createLocalStore(member, leases, reader), places: new Places(), header };
   register(createLockService(queues));
@@ -147,7 +148,7 @@ export function createServices(
     register(table);
   const tenants = { settings: node.applier.tenants, reports: tenancy.reports, unsupportedMembers };
   register(createTenantService({ ...shared, ...time, ...tenants }));
-  const top = createLazyTop({ ...time, store, access, kv, grpc, auth: member.auth });
+  const top = createLazyTop({ ...time, store, access, kv, grpc, auth, lessor });
   register(top.table);
   grpc.register(createHealthService(health));
   reportOutages(member.disk, health, grpc);

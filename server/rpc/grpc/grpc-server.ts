@@ -222,7 +222,7 @@ export class GrpcServer implements SessionServer {
 
   /** etcd: v3rpc/interceptor.go logExpensiveRequestStats. */
   #warnSlowCall(call: UnaryCall, spanMs: number): void {
-    const stats = call.content?.stats() ?? UNKNOWN_STATS;
+    const stats = call.content?.stats?.() ?? UNKNOWN_STATS;
     this.logger.warn('request stats', {
       'start time': new Date(this.clock.wallMs() - spanMs).toISOString(),
       'time spent': `${spanMs.toFixed(3)}ms`,

@@ -88,6 +88,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   readonly startedMs: number;
   finished = false;
   isRedirected = false;
+  workMs = 0;
   account: CallAccount | undefined = undefined;
   record: CallRecord | undefined = undefined;
   checkAccess: GrpcCall['checkAccess'] = undefined;
@@ -252,6 +253,12 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     }
     this.countReceived(message.length);
     return message;
+  }
+
+  addWork(tookMs: number): void {
+    this.workMs += tookMs;
+    const { taps } = this.server;
+    for (let i = 0; i < taps.length; i++) taps[i]?.onWork(this, tookMs);
   }
 
   protected countReceived(sizeBytes: number): void {

@@ -69,10 +69,11 @@ export interface CallRecord {
   onEnd(status: GrpcStatusCode): void;
 }
 
-/** Sees the size of every message, while `etcdctl top` counts. */
+/** Sees the size of every message and the work for every call, while `etcdctl top` counts. */
 export interface MessageTap {
   onReceived?(call: GrpcCall, sizeBytes: number): void;
   onSent(call: GrpcCall, sizeBytes: number): void;
+  onWork(call: GrpcCall, tookMs: number): void;
 }
 
 /** The members common to all kinds of call. */
@@ -87,6 +88,9 @@ export interface GrpcCall {
   readonly startedMs: number;
   /** True once nothing more can be sent: answered, failed, cancelled or timed out. */
   readonly finished: boolean;
+  /** The time that the store has worked for it. That of a put or a read of one key is not taken. */
+  readonly workMs: number;
+  addWork(tookMs: number): void;
   /** Set before it is ended for its client to repeat it. */
   isRedirected?: boolean;
   /** The largest response that may be built in memory now. Infinity until the pool is half full. */
@@ -197,7 +201,7 @@ export interface CallContent {
   readonly times: CallTimes;
   subject(): CallSubject;
   /** Runs before `respond` or `fail` returns. */
-  stats(): CallStats;
+  stats?(): CallStats;
 }
 
 export interface CancelListener {

@@ -1,6 +1,7 @@
 // History, bytes by key and load by client are exact, and tell a tenant nothing about others.
 import { expect, it } from 'vitest';
 import { clientsPrinter, historyPrinter } from '../../../ctl/print/top.ts';
+import { createClientsResponse } from '../../../lib/proto/gen/top.ts';
 import { until } from '../../support/until.ts';
 import { sharedEtcd } from './shared-etcd.ts';
 
@@ -27,12 +28,17 @@ it('sums replaced values and deletions until they are compacted', async () => {
   const deleted = { sizeBytes: 0, revisions: 2, historyBytes: 50_016 };
   const all = await root.top.history({ limit: 10 });
   expect(all).toMatchObject({ prefixes: [deleted, rewritten], keys: [deleted, rewritten] });
-  expect(historyPrinter.simple(all, false).join('')).toContain('"/quiet/\\x1b"');
+  expect(historyPrinter(true, 'bytes').simple(all, false).join('')).toContain('"/quiet/\\x1b"');
   expect(await root.top.history({ limit: 1, sortBy: 'revisions' })).toMatchObject({
     keys: [rewritten],
     revisions: 1026,
   });
-  expect(await quiet.top.history({ limit: 10 })).toMatchObject({ ...deleted, keys: [deleted] });
+  expect(await quiet.top.history({ limit: 10 })).toMatchObject({
+    ...deleted,
+    keys: [deleted],
+    database: undefined,
+  });
+  expect(all.database?.inUseBytes).toBeGreaterThan(all.historyBytes);
   const { header } = await root.kv.put('/other', '');
   await Promise.all([
     root.top.history({ limit: 1 }),
@@ -49,7 +55,7 @@ it('shows a tenant only its own clients, and a stranger none', async () => {
     .poll(async () => (await watchers()).clients[0])
     .toMatchObject({ address: '127.0.0.1', user: 'noisy', watchers: 3 });
   const own = await during(quiet.top.clients(etcd.url, COUNT), () => noisy.kv.get('/noisy/a'));
-  expect(own).toEqual({ clients: [], requests: 0, receivedBytes: 0, sentBytes: 0, watchers: 0 });
+  expect(own).toEqual(createClientsResponse({}));
   expect(await noisy.top.clients(etcd.url, COUNT)).toMatchObject({ watchers: 3 });
   await expect(etcd.client.top.clients(etcd.url, COUNT)).rejects.toThrow('user name is empty');
   await expect(root.top.clients(etcd.url, { ...COUNT, sortBy: 'x' })).rejects.toThrow('sortBy');
@@ -72,6 +78,8 @@ it("hides the size of a range that leaves the tenant's keys", async () => {
 it('prints the names of clients as text', () => {
   const load = { requests: 1, receivedBytes: 1, sentBytes: 1, watchers: 1 };
   const clients = [{ address: '@', certificate: '\x1b[2J', user: 'a\nb', ...load }];
-  const text = clientsPrinter.simple([{ endpoint: 'e', clients, ...load }], false).join('');
+  const text = clientsPrinter('bytes')
+    .simple([{ endpoint: 'e', clients, ...load }], false)
+    .join('');
   expect(text).toMatch(/"\\x1b\[2J" .* "a\\nb"/);
 });

@@ -1,0 +1,87 @@
+// Asks each member for `etcdctl top`, and explains why one has no answer.
+
+import type { EtcdClient } from '../../client/client.ts';
+import { GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
+import { escapeControls } from '../../lib/base/safe-text.ts';
+import type { Invocation } from '../../lib/command-line/command.ts';
+import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { writeError } from '../../lib/process/output.ts';
+import { atEndpoint, endpointsToAsk } from '../endpoints.ts';
+import { isCallFailure } from '../failure.ts';
+import { clientSettings, openClient } from '../global-flags.ts';
+import { REFUSAL_PROBE_MS } from '../limits.ts';
+import { refusalText, withCause } from './endpoint.ts';
+
+export function olderRelease(): ExitError {
+  const text = 'its release of etcd-ts lacks this form of top; 0.6.0 has --sort-by=bytes';
+  return new ExitError(Exit.badFeature, text);
+}
+
+/** Asks all endpoints at the same time, and shows the answers even if some are missing. */
+export async function askMembers<Answer>(
+  invocation: Invocation,
+  ask: (client: EtcdClient, endpoint: string) => Promise<Answer>,
+  show: (answers: Answer[]) => void,
+): Promise<void> {
+  const settings = await clientSettings(invocation);
+  // Counting needs no quorum, so the list of members must not need one either.
+  const endpoints = await endpointsToAsk(invocation, settings, false);
+  const askOne = (endpoint: string): Promise<Answer> =>
+    atEndpoint(settings, endpoint, async (client) => {
+      try {
+        return await ask(client, endpoint);
+      } catch (error) {
+        const isLearner = isEtcdError(error) && error.code === 'notSupportedForLearner';
+        if (!isLearner || settings.credentials === undefined) throw await explained(error, client);
+        // A learner refuses logins, but accepts the token of a voter.
+        const wider = await openClient(settings, endpoints);
+        return await ask(wider, endpoint).finally(() => wider.close());
+      }
+    });
+  const failures: ExitError[] = [];
+  const answers = await Promise.all(
+    endpoints.map((endpoint) =>
+      askOne(endpoint).then(
+        (answer) => [answer],
+        async (error: unknown) => {
+          const cause = await withCause(refusalText(error), endpoint, settings);
+          const exitCode = error instanceof ExitError ? error.exitCode : Exit.error;
+          failures.push(new ExitError(exitCode, escapeControls(`${endpoint}: ${cause}`)));
+          return [];
+        },
+      ),
+    ),
+  );
+  const last = failures.length === endpoints.length ? failures.pop() : undefined;
+  if (last === undefined) show(answers.flat());
+  for (const { message } of failures) writeError(`Not counted: ${message}\n`);
+  if (last !== undefined) throw last;
+  if (failures.length > 0) throw new SilentExit(Exit.error);
+}
+
+/** Replaces the error of a server that lacks this form of top with one that says what it is. */
+export async function explained(error: unknown, client: EtcdClient): Promise<unknown> {
+  if (!isCallFailure(error)) return error;
+  const { status, message } = error;
+  if (message.startsWith('sortBy must be')) return olderRelease();
+  if (status !== GrpcStatus.unimplemented) return error;
+  if (message.startsWith('unknown method')) return olderRelease();
+  if (message.startsWith('a gRPC proxy')) return new ExitError(Exit.badFeature, message);
+  const what = await serverKindOf(client);
+  return new ExitError(
+    Exit.badFeature,
+    `top needs a member that runs etcd-ts, and this is ${what}`,
+  );
+}
+
+/** A proxy lists itself as a member without an ID, unless it is set to show the real members. */
+async function serverKindOf(client: EtcdClient): Promise<string> {
+  const { members } = await client.cluster
+    .memberList({ linearizable: false, timeoutMs: REFUSAL_PROBE_MS })
+    .catch(() => ({ members: [] }));
+  if (members[0]?.id === 0n) return 'a gRPC proxy';
+  const hostOf = (url: string): string => url.replace(/^\w+:\/\//, '');
+  const hosts = members.flatMap(({ clientUrls }) => clientUrls.map(hostOf));
+  const isMember = client.endpoints.every((endpoint) => hosts.includes(hostOf(endpoint)));
+  return isMember ? 'Go etcd' : 'Go etcd or a gRPC proxy';
+}
