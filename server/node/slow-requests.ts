@@ -23,12 +23,29 @@ import { deleteRangeText, putText, rangeText, txnText } from '../../lib/proto/re
 import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { sizeUint32 } from '../../lib/proto/writer.ts';
 import { type Command, decodeCommand, readCommandHeader } from '../apply/command.ts';
-import type { ApplyOutcome, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
+import type {
+  ApplyOutcome,
+  ApplyResult,
+  OpResult,
+  RangeResult,
+  TxnResult,
+} from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
+
+export interface SlowApply {
+  readonly tookMs: number;
+  readonly entryCount: number;
+  /** These are known only for a single entry. */
+  readonly index: number | undefined;
+  readonly command: Command | undefined;
+  readonly result: ApplyResult | undefined;
+}
 
 export class SlowRequests {
   /** The threshold for a slow request. */
   readonly warningMs: number;
+  /** Is also told of each slow apply. */
+  onApplied: ((apply: SlowApply) => void) | undefined = undefined;
   readonly #logger: Logger;
   readonly #count: Counter;
 
@@ -46,6 +63,14 @@ export class SlowRequests {
     const outcome = entries.length === 1 ? lastOutcome : undefined;
     const response = outcome === undefined || isEtcdError(outcome) ? '' : answerText(outcome);
     this.#warn(tookMs, '', entriesText(entries), response, outcome, entries.length);
+    const only = entries.length === 1 ? entries[0] : undefined;
+    this.onApplied?.({
+      tookMs,
+      entryCount: entries.length,
+      index: only?.index,
+      command: only && hasCommand(only) ? decodeCommand(only.data) : undefined,
+      result: isEtcdError(outcome) ? undefined : outcome,
+    });
   }
 
   range(request: RangeRequest, result: RangeResult | EtcdError, tookMs: number): void {
@@ -81,10 +106,14 @@ export class SlowRequests {
   }
 }
 
+function hasCommand({ type, data }: Entry): boolean {
+  return type === EntryType.normal && data.length > 0;
+}
+
 function entriesText(entries: readonly Entry[]): string {
   let text = '';
   for (const entry of entries) {
-    if (entry.type !== EntryType.normal || entry.data.length === 0) continue;
+    if (!hasCommand(entry)) continue;
     if (text.length > REQUEST_TEXT_CHARS_MAX) return `${text} ...`;
     text += text === '' ? entryText(entry.data) : ` ${entryText(entry.data)}`;
   }

@@ -108,12 +108,39 @@ export function traceSubjectOf(command: Command, result: ApplyResult | undefined
       });
     case 'txn':
       return subject('transaction', {
+        ...txnKeysOf(command.request),
         read_only: isReadOnlyTxn(command.request),
         ...(result?.kind === 'txn' && { number_of_response: result.responses.length }),
       });
+    case 'leaseRevoke': {
+      const keys = result?.kind === 'leaseRevoke' ? result.keys : undefined;
+      const first = keys?.length ? keys.at(0) : undefined;
+      return subject('lease_revoke', {
+        lease: BigInt.asUintN(64, command.request.id).toString(16).padStart(16, '0'),
+        ...(first && { key: keyText(first), deleted: keys?.length ?? 0 }),
+      });
+    }
     default:
       return subject(command.kind, {});
   }
+}
+
+/** Names the first range of a transaction, which is its likely cost, or else its first key. */
+function txnKeysOf(request: TxnRequest): CallSubject['detail'] {
+  const targets = targetsOf(request);
+  const target = targets.find(({ rangeEnd }) => rangeEnd?.length) ?? targets[0];
+  if (target === undefined) return {};
+  const { key, rangeEnd } = target;
+  return { key: keyText(key), ...(rangeEnd?.length ? { range_end: keyText(rangeEnd) } : {}) };
+}
+
+function targetsOf(txn: TxnRequest): { key: Uint8Array; rangeEnd?: Uint8Array }[] {
+  const ofOps = [...txn.success, ...txn.failure].flatMap((op) =>
+    op.requestTxn
+      ? targetsOf(op.requestTxn)
+      : (op.requestRange ?? op.requestDeleteRange ?? op.requestPut ?? []),
+  );
+  return [...ofOps, ...txn.compare];
 }
 
 function keyText(key: Uint8Array): string {

@@ -20,6 +20,7 @@ import type { Proposer } from '../node/api.ts';
 import type { LeaseTimes } from '../node/lease-access.ts';
 import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
+import { traceSubjectOf } from './kv-stats.ts';
 import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
 import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
@@ -111,6 +112,8 @@ function grantResponse(deps: LeaseServiceDeps, result: LeaseGrantResult): Uint8A
 function revoke(deps: LeaseServiceDeps, call: UnaryCall): void {
   const identity = unlessOutdated(deps.access, requireUser(deps.access, call));
   const proposal = deps.proposer.prepare(PayloadField.leaseRevoke, call.message, identity);
+  let result: LeaseRevokeResult | undefined;
+  call.content = { times: proposal, subject: () => traceSubjectOf(proposal.command, result) };
   deps.proposer.submit(proposal, {
     caller: call,
     onOutcome: (outcome) => {
@@ -118,7 +121,8 @@ function revoke(deps: LeaseServiceDeps, call: UnaryCall): void {
         failCall(call, outcome);
         return;
       }
-      const { revision } = outcome as LeaseRevokeResult;
+      result = outcome as LeaseRevokeResult;
+      const { revision } = result;
       call.record?.onResponse(outcome);
       call.respondBytes(encodeLeaseRevokeResponse({ header: deps.header.header(revision) }));
     },

@@ -146,5 +146,8 @@ export const TRACE_MS_MIN = 100;
 /** One trace in this time for each phase: a slow member must not also flood its log. */
 export const TRACE_INTERVAL_MS = 1000;
 
+/** Less work than this delays nobody, so twice as much is no reason for another trace. */
+export const TRACED_WORK_MS_MIN = 5;
+
 /** A key in a trace is cut to this; it is more than Kubernetes' usual ones. */
 export const TRACED_KEY_BYTES_MAX = 256;

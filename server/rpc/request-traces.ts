@@ -1,16 +1,35 @@
-// Logs etcd's `trace` line for a slow key-value request, which says where its time went.
+// Logs etcd's `trace` line for a slow request, which says where its time went, and for whatever
+// else holds up the applying of entries.
 // etcd: pkg/traceutil/trace.go.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { formatDurationNs } from '../../lib/base/duration.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { EntryTimes } from '../node/entry-times.ts';
-import type { CallTimes, UnaryCall } from './grpc/types.ts';
-import { TRACE_INTERVAL_MS, TRACE_MS_MIN } from './limits.ts';
+import type { SlowApply } from '../node/slow-requests.ts';
+import type { CallSubject, CallTimes, UnaryCall } from './grpc/types.ts';
+import { traceSubjectOf } from './kv-stats.ts';
+import { TRACE_INTERVAL_MS, TRACE_MS_MIN, TRACED_WORK_MS_MIN } from './limits.ts';
 
 const PHASES = ['queue', 'agreement', 'disk', 'apply', 'response'] as const;
 
 type Phase = (typeof PHASES)[number];
+
+interface Trace {
+  readonly phases: Readonly<Record<Phase, number>>;
+  readonly tookMs: number;
+  readonly workMs: number;
+  readonly remote: string;
+  subject(): CallSubject;
+}
+
+/** The last line of a phase, and the highest figures of the lines in its second. */
+interface Logged {
+  readonly atMs: number;
+  readonly tookMs: number;
+  readonly workMs: number;
+  skipped: number;
+}
 
 export class RequestTraces {
   readonly thresholdMs: number;
@@ -18,7 +37,9 @@ export class RequestTraces {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By longest phase, so that the many requests that wait do not hide the one that works. */
-  readonly #logged: Map<Phase, { atMs: number; tookMs: number; skipped: number }> = new Map();
+  readonly #logged: Map<Phase, Logged> = new Map();
+  /** The entry of the last write that has a line. */
+  #loggedIndex = 0;
 
   constructor(warningMs: number, entries: EntryTimes, clock: Clock, logger: Logger) {
     this.thresholdMs = Math.max(warningMs, TRACE_MS_MIN);
@@ -27,20 +48,49 @@ export class RequestTraces {
     this.#logger = logger;
   }
 
-  trace({ content, startedMs, peer }: UnaryCall, endMs: number): void {
+  trace({ content, startedMs, peer, workMs }: UnaryCall, endMs: number): void {
     // For a request that never reached the store, the cause is unknown.
     if (content === undefined || content.times.applyMs === 0) return;
     const phases = this.#phasesOf(content.times, startedMs, endMs);
+    const subject = (): CallSubject => content.subject();
+    const trace = {
+      phases,
+      tookMs: endMs - startedMs,
+      workMs,
+      remote: peer.remoteAddress,
+      subject,
+    };
+    if (this.#log(trace, endMs)) this.#loggedIndex = content.times.entryIndex || this.#loggedIndex;
+  }
+
+  /** Covers the entries without a traced call here: expiries, and those of other members. */
+  traceApply({ tookMs, entryCount, index, command, result }: SlowApply): void {
+    if (tookMs <= this.thresholdMs || index === this.#loggedIndex) return;
+    const subject = (): CallSubject =>
+      command === undefined
+        ? { operation: 'apply', detail: { entries: entryCount } }
+        : traceSubjectOf(command, result);
+    const phases = { queue: 0, agreement: 0, disk: 0, apply: tookMs, response: 0 };
+    this.#log({ phases, tookMs, workMs: tookMs, remote: '', subject }, this.#clock.monotonicMs());
+  }
+
+  /** Returns false if the line was skipped. */
+  #log({ phases, tookMs, workMs, remote, subject }: Trace, endMs: number): boolean {
     const longest = PHASES.reduce((a, b) => (phases[b] > phases[a] ? b : a));
     const last = this.#logged.get(longest);
-    const tookMs = endMs - startedMs;
-    // A much longer request is probably what delayed the last one. Doubling bounds these lines.
-    if (last !== undefined && endMs - last.atMs < TRACE_INTERVAL_MS && tookMs < 2 * last.tookMs) {
-      last.skipped++;
-      return;
+    const recent = last !== undefined && endMs - last.atMs < TRACE_INTERVAL_MS ? last : undefined;
+    // A much longer or costlier request probably delayed the last one. Doubling bounds these lines.
+    if (recent !== undefined && tookMs < 2 * recent.tookMs && workMs < 2 * recent.workMs) {
+      recent.skipped++;
+      return false;
     }
-    this.#logged.set(longest, { atMs: endMs, tookMs, skipped: 0 });
-    const { operation, detail } = content.subject();
+    this.#logged.set(longest, {
+      atMs: endMs,
+      tookMs: Math.max(tookMs, recent?.tookMs ?? 0),
+      workMs: Math.max(workMs, recent?.workMs ?? TRACED_WORK_MS_MIN),
+      skipped: 0,
+    });
+    const { operation, detail } = subject();
     const fields = Object.entries(detail);
     const steps = PHASES.filter((phase) => phases[phase] >= 1).map(
       (phase) => `'${phase}'  (duration: ${durationText(phases[phase])})`,
@@ -58,9 +108,11 @@ export class RequestTraces {
       steps,
       step_count: steps.length,
       longest,
-      remote: peer.remoteAddress,
+      remote,
       skipped: last?.skipped ?? 0,
+      work_ms: Math.round(workMs),
     });
+    return true;
   }
 
   /** The phases add up to the duration. Time in which the disk and the peers both work is `disk`. */

@@ -329,12 +329,7 @@ function createGrpcServer(
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
     connection: connectionOptions(config.maxConcurrentStreams),
     openUpload: (call, refuse) => tenancy.admission.openUpload(call, refuse),
-    tracer: new RequestTraces(
-      config.warningApplyDurationMs,
-      member.metrics.entryTimes,
-      SYSTEM_CLOCK,
-      logging.logger('rpc/request-traces.ts'),
-    ),
+    tracer: createTracer(member, logging),
     slowCallMs: config.warningUnaryRequestDurationMs,
     interceptor:
       recent === undefined
@@ -342,6 +337,19 @@ function createGrpcServer(
         : (call) => recent.onStarted(call) && gate.interceptor(call),
     ...finishObserver([tracing?.onFinished, recent?.onFinished]),
   });
+}
+
+function createTracer({ config, metrics, node }: MemberParts, logging: Logging): RequestTraces {
+  const logger = logging.logger('rpc/request-traces.ts');
+  const { warningApplyDurationMs } = config;
+  const tracer = new RequestTraces(
+    warningApplyDurationMs,
+    metrics.entryTimes,
+    SYSTEM_CLOCK,
+    logger,
+  );
+  node.slow.onApplied = (apply) => tracer.traceApply(apply);
+  return tracer;
 }
 
 /** Installs no hook without observers, so that calls pay nothing for it. */

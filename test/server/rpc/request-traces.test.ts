@@ -1,6 +1,12 @@
 // A trace divides a request's time among its phases, and slow requests cannot flood the log.
 import { expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import {
+  createInternalRaftRequest,
+  encodeInternalRaftRequest,
+} from '../../../lib/proto/gen/raft-internal.ts';
 import { EntryTimes } from '../../../server/node/entry-times.ts';
+import { SlowRequests } from '../../../server/node/slow-requests.ts';
 import { RequestTraces } from '../../../server/rpc/request-traces.ts';
 
 function setUp() {
@@ -9,9 +15,9 @@ function setUp() {
   const lines: object[] = [];
   const traces = new RequestTraces(100, entries, clock, { info: (_, line) => lines.push(line) });
   const subject = () => ({ operation: 'put', detail: { key: 'k' } });
-  const trace = (times: object, endMs: number) =>
-    traces.trace({ startedMs: 0, peer: {}, content: { times, subject } }, endMs);
-  return { clock, entries, lines, trace };
+  const trace = (times: object, endMs: number, workMs = 0) =>
+    traces.trace({ startedMs: 0, peer: {}, workMs, content: { times, subject } }, endMs);
+  return { clock, entries, lines, trace, traces };
 }
 
 it('counts the waits for the event loop and for earlier entries as queue', () => {
@@ -42,4 +48,32 @@ it('also logs a request that took twice as long as the last line', () => {
   const { lines, trace } = setUp();
   for (let endMs = 110; endMs < 1000; endMs++) trace({ applyMs: 1 }, endMs);
   expect(lines).toMatchObject([110, 220, 440, 880].map((ms) => ({ duration: `${ms}ms` })));
+});
+
+it('also logs a request that did twice the work, but not without end', () => {
+  const { lines, trace } = setUp();
+  for (let i = 0; i < 10; i++) {
+    trace({ applyMs: 1 }, 400);
+    trace({ applyMs: 1 }, 150, 140);
+  }
+  expect(lines).toMatchObject([{ work_ms: 0 }, { work_ms: 140 }]);
+});
+
+it('traces a slow entry unless its call has a line', () => {
+  const { clock, lines, trace, traces } = setUp();
+  const data = encodeInternalRaftRequest(createInternalRaftRequest({ leaseRevoke: { id: 10n } }));
+  const slow = new SlowRequests(10, SILENT_LOGGER, { inc: () => undefined });
+  slow.onApplied = (apply) => traces.traceApply(apply);
+  const entry = (index: number) => ({ index, term: 1, type: 0, data });
+  trace({ applyMs: 1, entryIndex: 7 }, 300, 20);
+  slow.applied([entry(7)], undefined, 300);
+  slow.applied([entry(8)], undefined, 99);
+  slow.applied([entry(9)], { kind: 'leaseRevoke', keys: [Buffer.from('\x1b')] }, 300);
+  clock.nowMs = 5000;
+  slow.applied([entry(10), entry(11)], undefined, 300);
+  expect(lines).toMatchObject([
+    { operation: 'put' },
+    { operation: 'lease_revoke', request: '{lease:000000000000000a; key:\\u001b; }', remote: '' },
+    { operation: 'apply', detail: '{entries:2; }' },
+  ]);
 });
