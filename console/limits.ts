@@ -66,3 +66,6 @@ export const REPAIR_SHOWN_MS = 86_400_000;
 
 /** Users that are named in the question before their role is deleted. */
 export const ROLE_USERS_MAX = 20;
+
+/** As long as `etcdctl top clients` counts, so that their figures can be compared. */
+export const CLIENT_COUNT_MS = 5000;

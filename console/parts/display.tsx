@@ -47,17 +47,19 @@ interface TableProps {
   readonly head: readonly string[];
   /** Shown in the place of a table without rows. */
   readonly empty: string;
+  /** All columns but the first hold numbers. */
+  readonly hasNumbers?: boolean;
   readonly children: readonly ComponentChildren[] | undefined;
 }
 
-export function Table({ head, empty, children = [] }: TableProps) {
+export function Table({ head, empty, hasNumbers, children = [] }: TableProps) {
   if (children.length === 0) return <p class="empty">{empty}</p>;
   // On a narrow screen, the style sheet puts these names beside the cells.
   const style = Object.fromEntries(
     head.map((name, i) => [`--head-${i + 1}`, JSON.stringify(name)]),
   );
   return (
-    <table style={style}>
+    <table style={style} class={hasNumbers ? 'numbers' : undefined}>
       <thead>
         <tr>
           {head.map((name) => (

@@ -32,6 +32,7 @@ function Users({ users }: Pick<TenantUsage, 'users'>) {
       <Table
         head={[t.user, t.requests, t.refused, t.userReceived, t.sent, t.watchers, t.leases]}
         empty=""
+        hasNumbers
       >
         {busiest.map((row) => (
           <tr key={row.user}>

@@ -1,10 +1,12 @@
-// The view of hot keys, sizes and history. The member counts requests only while it is open.
+// The view of sizes, history, clients and hot keys. The member counts only while it is open.
 
+import { type ComponentChildren, Fragment } from 'preact';
 import { useState } from 'preact/hooks';
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Binary, HistoryRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
-import { showNumber, showSize } from '../format.ts';
-import { HOT_COUNT_MS, POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
+import { showMs, showNumber, showSize } from '../format.ts';
+import { CLIENT_COUNT_MS, HOT_COUNT_MS, POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
 import { KeyLink, Problem, Share, Table } from '../parts/display.tsx';
 import { ParamField } from '../parts/fields.tsx';
 import { linkTo, type ViewProps } from '../route.ts';
@@ -25,7 +27,21 @@ export function Top({ session, mayEdit, params: { prefix = '', separator = '/' }
         <ParamField name="separator" value={separator} />
       </div>
       <Sizes prefix={prefix} separator={separator} />
-      <History key={`${separator} ${prefix}`} prefix={prefix} separator={separator} />
+      <OnRequest
+        key={`${separator} ${prefix}`}
+        title={t.historySizes}
+        note={t.historySizesNote}
+        action={t.measure}
+      >
+        <History prefix={prefix} separator={separator} />
+      </OnRequest>
+      <OnRequest
+        title={t.clients}
+        note={t.clientsNote(CLIENT_COUNT_MS / 1000)}
+        action={t.countClients}
+      >
+        <Clients />
+      </OnRequest>
       <HotKeys key={prefix} prefix={prefix} />
       <TenantCards mayEdit={mayEdit && session.isAdmin} />
     </>
@@ -46,6 +62,7 @@ function HotKeys({ prefix }: { prefix: Binary }) {
       <Table
         head={[t.key, t.readRate, t.writeRate, t.share]}
         empty={data ? t.noRequests : t.loading}
+        hasNumbers
       >
         {data?.keys.map(({ key, reads, writes }) => (
           <tr key={key}>
@@ -77,7 +94,11 @@ function Sizes({ prefix, separator }: Level) {
         </button>
       </div>
       <Problem error={error} />
-      <Table head={[t.prefix, t.keys, t.size, t.share]} empty={isLoading ? t.loading : t.noKeys}>
+      <Table
+        head={[t.prefix, t.keys, t.size, t.share]}
+        empty={isLoading ? t.loading : t.noKeys}
+        hasNumbers
+      >
         {data?.prefixes.map((row) => (
           <tr key={row.prefix}>
             <td>
@@ -105,24 +126,76 @@ function GroupLink({ name, prefix, separator }: Level & { name: Binary }) {
   );
 }
 
-/** It reads every revision, so it waits to be asked. */
-function History(level: Level) {
+interface OnRequestProps {
+  readonly title: string;
+  readonly note: string;
+  readonly action: string;
+  readonly children: ComponentChildren;
+}
+
+/** For what reads every revision, or takes one of the few counts that etcdctl needs too. */
+function OnRequest({ title, note, action, children }: OnRequestProps) {
   const [runs, setRuns] = useState(0);
   return (
-    <section class="card" aria-label={t.historySizes}>
+    <section class="card" aria-label={title}>
       <div class="bar">
-        <h2 class="grow">{t.historySizes}</h2>
-        <small>{t.historySizesNote}</small>
+        <h2 class="grow">{title}</h2>
+        <small>{note}</small>
         <button type="button" onClick={() => setRuns(runs + 1)}>
-          {t.measure}
+          {action}
         </button>
       </div>
-      {runs > 0 && <HistoryTables key={runs} {...level} />}
+      {runs > 0 && <Fragment key={runs}>{children}</Fragment>}
     </section>
   );
 }
 
-function HistoryTables(level: Level) {
+function Clients() {
+  const { data, error, isLoading } = useApi('clients', {
+    durationMs: CLIENT_COUNT_MS,
+    limit: TOP_ROWS_MAX,
+    sortBy: 'time',
+    byPort: false,
+  });
+  const head = [
+    t.client,
+    t.requests,
+    t.received,
+    t.sent,
+    t.watchers,
+    t.newLeases,
+    t.memberTime,
+    t.share,
+  ];
+  return (
+    <>
+      <Problem error={error} />
+      <Table head={head} empty={isLoading ? t.loading : t.noRequests} hasNumbers>
+        {data?.clients.map((row) => {
+          const names = [row.address, row.certificate, row.user];
+          return (
+            <tr key={JSON.stringify(names)}>
+              <td>
+                <code>{escapeControls(names.filter((name) => name !== '').join(' · '))}</code>
+              </td>
+              <td>{showNumber(row.requests)}</td>
+              <td>{showSize(row.receivedBytes)}</td>
+              <td>{showSize(row.sentBytes)}</td>
+              <td>{showNumber(row.watchers)}</td>
+              <td>{showNumber(row.leases)}</td>
+              <td>{showMs(row.timeUs / 1000)}</td>
+              <td>
+                <Share part={row.timeUs} whole={data.timeUs || 1} />
+              </td>
+            </tr>
+          );
+        })}
+      </Table>
+    </>
+  );
+}
+
+function History(level: Level) {
   const { data, error, isLoading } = useApi('history-sizes', {
     ...level,
     depth: 1,
@@ -130,26 +203,33 @@ function HistoryTables(level: Level) {
     sortBy: 'bytes',
   });
   const table = (title: string, rows: readonly HistoryRow[] | undefined, separator: Binary) => (
-    <Table head={[title, t.oldRevisions, t.size, t.share]} empty={isLoading ? t.loading : t.noKeys}>
-      {rows?.map((row) => (
-        <tr key={row.name}>
-          <td>
-            <GroupLink name={row.name} prefix={level.prefix} separator={separator} />
-          </td>
-          <td>{showNumber(row.revisions)}</td>
-          <td>{showSize(row.historyBytes)}</td>
-          <td>
-            <Share part={row.historyBytes} whole={data?.historyBytes || 1} />
-          </td>
-        </tr>
-      ))}
+    <Table
+      head={[title, t.oldRevisions, t.size, t.share]}
+      empty={isLoading ? t.loading : t.noHistory}
+      hasNumbers
+    >
+      {rows
+        ?.filter((row) => row.revisions > 0)
+        .map((row) => (
+          <tr key={row.name}>
+            <td>
+              <GroupLink name={row.name} prefix={level.prefix} separator={separator} />
+            </td>
+            <td>{showNumber(row.revisions)}</td>
+            <td>{showSize(row.historyBytes)}</td>
+            <td>
+              <Share part={row.historyBytes} whole={data?.historyBytes || 1} />
+            </td>
+          </tr>
+        ))}
     </Table>
   );
   return (
     <>
       <Problem error={error} />
+      {data && <p>{t.historyTotal(showSize(data.historyBytes), showSize(data.sizeBytes))}</p>}
       {table(t.prefix, data?.prefixes, level.separator)}
-      {table(t.rewrittenKey, data?.keys, '')}
+      {data?.keys[0] && table(t.rewrittenKey, data.keys, '')}
     </>
   );
 }

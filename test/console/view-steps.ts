@@ -178,7 +178,14 @@ export const VIEW_STEPS: Steps = {
       await press(page, 'Measure');
       const history = page.getByRole('region', { name: 'History by prefix' });
       await history.getByRole('row', { name: /checkout [1-9][\d,]* [\d.]+ \w*B/ }).waitFor();
+      await history.getByText(/B of history, and .*B of current keys/).waitFor();
+      strictEqual(await history.getByRole('cell', { name: '0 B', exact: true }).count(), 0);
+      const cell = history.getByRole('cell').nth(1);
+      strictEqual(await cell.evaluate((td) => getComputedStyle(td).textAlign), 'right');
       await audit(page, 'top');
+      await press(page, 'Count');
+      await page.getByRole('row', { name: /^127\.0\.0\.1 [1-9].* [\d.,]+ ms/ }).waitFor();
+      await auditNarrow(page, 'top');
       await history.getByRole('link', { name: '/app/', exact: true }).click();
       await page.getByRole('row', { name: '/app/flags/ 1 21 B' }).waitFor();
       await open(page, 'Metrics');
