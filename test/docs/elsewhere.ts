@@ -19,7 +19,7 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
     'uncordon',
     'pool=old',
   ),
-  ...['top history', '--sort-by=bytes', '"trace"', '--sort-by=watchers', 'go tool pprof'].map(
+  ...['top history', '--sort-by=time', '"trace"', '--sort-by=watchers', 'go tool pprof'].map(
     (words): Listed => ['docs/troubleshooting.md', words, 'test/on-call/diagnoses.ts'],
   ),
   ['docs/package.md', 'npm pack', 'test/package'],

@@ -18,7 +18,7 @@ const SHARED = 'docs/shared-clusters.md';
 const TENANTS = {
   add: block(SHARED, 'role add shop'),
   usage: block(SHARED, 'top users'),
-  top: block('docs/console.md', 'top keys'),
+  top: block('docs/top.md', 'top keys'),
   removeQuotas: inline(SHARED, 'quota remove'),
 };
 const AUDIT = {
