@@ -289,11 +289,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     steps: [{ parts: [13], minutes: 12, usualMinutes: 1 }],
   },
   'on-call': {
-    about: 'alerts under a real Prometheus, metrics, and four incidents; needs root',
+    about: 'alerts under a real Prometheus, metrics, and staged incidents; needs root',
     run: 'on-call/run.ts',
     page: 'on-call/README.md',
     steps: [
-      { parts: [17], minutes: 20, usualMinutes: 7 },
+      { parts: [17], minutes: 20, usualMinutes: 10 },
       { ...ALWAYS, name: 'alert-rules', minutes: 8, within: 'on-call', args: 'rules' },
     ],
   },

@@ -1,4 +1,5 @@
-// Runs the commands of docs/troubleshooting.md as printed. They must put the culprit first.
+// Runs the commands of docs/troubleshooting.md as printed, for each incident in each setting. They
+// must put the culprit first, or say truly why they cannot.
 
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
@@ -9,67 +10,128 @@ import type { TestMember } from '../support/cluster-member.ts';
 import { ROOT } from '../support/paths.ts';
 import { PeerNetwork } from '../support/peer-network.ts';
 import { debianEtcd } from '../support/releases.ts';
-import { mustRun } from '../support/run.ts';
+import { run } from '../support/run.ts';
 import { until } from '../support/until.ts';
-import { stage } from './incidents.ts';
+import { INCIDENTS, type Incident } from './incidents.ts';
 import { withFiles } from './prometheus.ts';
+import { type Party, SETTINGS, type Setting, type Site, stage, withSite } from './site.ts';
+import { Workload } from './workload.ts';
 
-/** Returns the output of each command of a block. */
-async function follow(member: TestMember, words: string): Promise<string[]> {
-  const go = join(dirname(await debianEtcd()), '../lib/go-1.24');
-  return await withFiles({ 'etcd.log': member.log }, async (cwd) => {
-    const env = {
-      PATH: `${ROOT}/bin:${go}/bin:${process.env['PATH']}`,
-      HOME: cwd,
-      GOROOT: go,
-      ETCDCTL_ENDPOINTS: member.url,
+interface Output {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs the commands of a block. Counts run side by side. */
+function follow(words: string, endpoint: string, log = '', more = {}): Promise<Output[]> {
+  return withFiles({ 'etcd.log': log }, async (cwd) => {
+    const start = (line: string) => {
+      const env = {
+        PATH: `${ROOT}/bin:${process.env['PATH']}`,
+        HOME: cwd,
+        ETCDCTL_ENDPOINTS: endpoint,
+        ...more,
+      };
+      const command = line.replace('10.0.0.1:2379', endpoint);
+      return run('bash', ['-c', command], { cwd, env, timeoutMs: 120_000 });
     };
-    const outputs: string[] = [];
-    for (const line of commandsOf(block('docs/troubleshooting.md', words))) {
-      const command = line.replace('10.0.0.1:2379', member.endpoint);
-      outputs.push(
-        await mustRun('bash', ['-o', 'pipefail', '-c', command], { cwd, env, timeoutMs: 120_000 }),
-      );
-    }
+    const lines = commandsOf(block('docs/troubleshooting.md', words));
+    if (lines.some((line) => line.includes('--cluster')))
+      return await Promise.all(lines.map(start));
+    const outputs: Output[] = [];
+    for (const line of lines) outputs.push(await start(line));
     return outputs;
   });
 }
 
-function expectFirst(table: string, row: string): void {
-  assert.match(table.split('\n')[3], new RegExp(row), table);
+function expectFirst({ stdout, stderr }: Output, row: string): void {
+  assert.match(stdout.split('\n')[3] ?? '', new RegExp(row), stdout + stderr);
+}
+
+/** Runs a block with counts, and checks what they say about the members that are missing. */
+async function count(site: Site, words: string, { endpoint } = site.asked): Promise<Output[]> {
+  const isCount = (_: Output, i: number) =>
+    commandsOf(block('docs/troubleshooting.md', words))[i].includes('--cluster');
+  if (site.proxy !== undefined) {
+    for (const { stdout, stderr } of (await follow(words, site.proxy)).filter(isCount))
+      assert.match(stdout + stderr, /^Error: .*a gRPC proxy cannot count.*members' endpoints/);
+  }
+  const outputs = await follow(words, endpoint);
+  for (const { code, stdout, stderr } of outputs.filter(isCount)) {
+    assert.equal(code, site.down === undefined ? 0 : 1, stderr);
+    if (site.down) assert.match(stderr, new RegExp(`Not counted: ${site.down.url}: .*refused`));
+    for (const { url } of site.cluster.running) assert.match(stdout, new RegExp(`${url} │ +total`));
+  }
+  return outputs;
+}
+
+/** What each section of the manual must show. Behind a proxy, the address is the proxy's. */
+async function diagnose(site: Site, incident: Incident, culprit: Party, logFrom: number) {
+  const address = site.proxy === undefined ? culprit.address : '127.0.0.1';
+  const { database, load, trace, memory } = incident.expected(culprit);
+  if (database !== undefined) {
+    // The scan shows what its member has applied.
+    await site.asked.client.kv.get('applied');
+    const [history, prefixes] = await follow('top history', site.proxy ?? site.asked.endpoint);
+    assert.match(history.stderr, new RegExp(`The database has [^:]+: ${database.part} `));
+    if (database.row) expectFirst(database.part === 'history' ? history : prefixes, database.row);
+    if (database.key) assert.equal(/ key .*"(.*)"/.exec(history.stdout)?.[1], database.key);
+  }
+  if (load !== undefined) {
+    const [clients, keys] = await count(site, '--sort-by=time');
+    if (site.proxy === undefined || !incident.isSharedByProxy) expectFirst(clients, ` ${address} `);
+    if (load.key) expectFirst(keys, ` ${load.key} `);
+  }
+  if (trace !== undefined) {
+    const member = incident.readsOnly ? site.reading : site.serving;
+    const blamed = new RegExp(trace.replace('ADDRESS', address));
+    await until(`a trace like ${blamed}`, () => blamed.test(member.log.slice(logFrom)));
+    const [{ stdout }] = await follow('"trace"', member.endpoint, member.log.slice(logFrom));
+    assert.match(stdout.split('\n')[0], blamed, stdout);
+  }
+  if (memory !== undefined) {
+    const [uses, watchers, leases] = await count(site, '--sort-by=watchers', site.serving);
+    if (site.proxy !== undefined && incident.isSharedByProxy) {
+      assert.match(watchers.stdout, /total .* B │ +[0-9] │ +\d+ ms/);
+      return;
+    }
+    assert.match(uses.stdout, new RegExp(`^\\S+use="${memory}"`));
+    expectFirst(memory === 'leases' ? leases : watchers, ` ${address} `);
+  }
+}
+
+/** INCIDENTS=name,name in the environment chooses some. */
+function diagnoseAll(setting: Setting): Promise<string> {
+  const names = process.env['INCIDENTS']?.split(',') ?? Object.keys(INCIDENTS);
+  return withSite(setting, async (site) => {
+    for (const [seed, name] of names.entries()) {
+      const incident = INCIDENTS[name];
+      const member = incident.readsOnly ? site.reading : site.serving;
+      const logFrom = member.log.length;
+      await stage(site, incident, seed + 1, (culprit) =>
+        diagnose(site, incident, culprit, incident.lasts ? member.log.length : logFrom),
+      ).catch((cause) => {
+        cause.stack = `${name}: ${cause.stack}`;
+        throw cause;
+      });
+    }
+    return `${names.length} incidents`;
+  });
 }
 
 export const DIAGNOSES = {
-  database: () =>
-    stage('database', 1, async (member, { prefix }) => {
-      const [history] = await follow(member, 'top history');
-      expectFirst(history, `"${prefix}" .* 399 .* 40 MB`);
-      assert.equal(/ key .*"(.*)"/.exec(history)?.[1], `${prefix}state`);
-    }),
-  load: () =>
-    stage('load', 2, async (member, { address, prefix }) => {
-      const [clients, keys] = await follow(member, '--sort-by=bytes');
-      expectFirst(clients, ` ${address} `);
-      expectFirst(keys, `"${prefix}"`);
-      const [cpu, heap] = await follow(member, 'go tool pprof');
-      assert.match(cpu, /Type: cpu.*\d%\s+onData/s);
-      assert.match(heap, /Type: inuse_space.*flat%/s);
-    }),
-  slow: () =>
-    stage('slow', 3, async (member, { address, prefix }) => {
-      const blamed = new RegExp(`range_begin:${prefix};.*"longest":"apply","remote":"${address}:`);
-      await member.whenLogged(blamed);
-      assert.match((await follow(member, '"trace"'))[0], blamed);
-    }),
-  memory: () =>
-    stage('memory', 4, async (member, { address }) => {
-      await until('all watchers', async () =>
-        /watcher_total 40020/.test(await member.whenProbed('/metrics', 200)),
-      );
-      const [uses, clients] = await follow(member, '--sort-by=watchers');
-      const sizes = [...uses.matchAll(/used_bytes\{use="(\w+)"\} (\d+)/g)];
-      assert.equal(sizes.sort((a, b) => b[2] - a[2])[0][1], 'watchers');
-      expectFirst(clients, ` ${address} .* 40000 `);
+  ...Object.fromEntries(SETTINGS.map((setting) => [setting, () => diagnoseAll(setting)])),
+  profiles: () =>
+    TestCluster.run({ size: 1, args: ['--enable-pprof'] }, async ({ members: [member] }) => {
+      const load = new Workload(member);
+      await load.fill('/', 1000, 1000);
+      load.repeat(20, () => load.list('/'));
+      const go = join(dirname(await debianEtcd()), '../lib/go-1.24');
+      const env = { PATH: `${go}/bin:${process.env['PATH']}`, GOROOT: go };
+      const [cpu, heap] = await follow('go tool pprof', member.endpoint, '', env);
+      assert.match(cpu.stdout, /Type: cpu.*\d%\s+onData/s, cpu.stderr);
+      assert.match(heap.stdout, /Type: inuse_space.*flat%/s, heap.stderr);
     }),
   phases: () =>
     TestCluster.run(

@@ -1,56 +1,169 @@
-// Stages the four incidents of docs/troubleshooting.md. Each has a culprit and an innocent client
-// that sends more requests. The seed chooses their addresses and prefixes.
+// The table of incidents: what a culprit does, and what docs/troubleshooting.md must then show.
 
-import { Prng } from '../../lib/base/prng.ts';
-import { TestCluster } from '../support/cluster.ts';
-import type { TestMember } from '../support/cluster-member.ts';
-import { SORTED, Workload } from './workload.ts';
+import { delay, until } from '../support/until.ts';
+import { compact, type Party, type Site } from './site.ts';
+import { SORTED } from './workload.ts';
 
-export interface Party {
-  readonly address: string;
-  readonly prefix: string;
-  readonly load: Workload;
+/** By section of the manual. The texts are patterns for the first row. */
+interface Expected {
+  readonly database?: { readonly part: string; readonly row?: string; readonly key?: string };
+  /** The culprit's address must also be first. */
+  readonly load?: { readonly key?: string };
+  readonly trace?: string;
+  readonly memory?: 'watchers' | 'leases';
 }
 
-const APPS = ['billing', 'catalog', 'checkout', 'mail', 'search', 'shipping'];
+export interface Incident {
+  /** `busyKey` is written often by the innocent client. */
+  stage(culprit: Party, site: Site, busyKey: string): Promise<void>;
+  expected(culprit: Party): Expected;
+  /** It goes on after `stage`, so earlier traces are not from its time. */
+  readonly lasts?: boolean;
+  /** A learner serves it, if there is one. */
+  readonly readsOnly?: boolean;
+  /** A proxy serves its watchers from one of its own, so the members have no such incident. */
+  readonly isSharedByProxy?: boolean;
+}
 
-export const INCIDENTS = {
-  async database({ load, prefix }: Party) {
-    for (let i = 0; i < 400; i++) await load.put(`${prefix}state`, 100_000);
+const times = (count: number, act: (i: number) => Promise<unknown>) =>
+  Promise.all(Array.from({ length: count }, (_, i) => act(i)));
+
+export const INCIDENTS: Readonly<Record<string, Incident>> = {
+  'rewritten-key': {
+    async stage({ load, prefix }) {
+      for (let i = 0; i < 100; i++) await load.put(`${prefix}state`, 100_000);
+    },
+    expected: ({ prefix }) => ({
+      database: { part: 'history', row: `"${prefix}" .* 99 .* 9.9 MB`, key: `${prefix}state` },
+    }),
   },
-  async load({ load, prefix }: Party) {
-    await load.fill(prefix, 1000, 1000);
-    load.repeat(200, () => load.list(prefix));
+  jobs: {
+    async stage({ load, prefix }, _, busyKey) {
+      await times(40, () => load.put(busyKey, 500));
+      await load.fill(`${prefix}batch/report-`, 1000, 5000);
+      await load.delete(prefix);
+    },
+    expected: ({ prefix }) => ({ database: { part: 'history', row: `"${prefix}batch/"` } }),
   },
-  async slow({ load, prefix }: Party) {
-    await load.fill(prefix, 60_000, 1000);
-    load.repeat(1500, () => Promise.all([1, 2, 3].map(() => load.list(prefix, SORTED))));
+  'large-values': {
+    stage: ({ load, prefix }) => load.fill(prefix, 1000, 5000),
+    expected: ({ prefix }) => ({ database: { part: 'current values', row: `"${prefix}"` } }),
   },
-  async memory({ load, prefix }: Party) {
-    await load.put(`${prefix}state`);
-    load.watch(`${prefix}state`, 40_000).resume();
+  'compacted-values': {
+    async stage({ load, prefix }, { asked, serving }) {
+      await load.fill(prefix, 1000, 5000);
+      await load.delete(prefix);
+      await compact(asked);
+      await until('the compaction', async () => (await serving.status()).dbSizeInUse < 2_000_000);
+    },
+    expected: () => ({ database: { part: 'free space' } }),
+  },
+  lists: {
+    async stage({ load, prefix }) {
+      await load.fill(prefix, 1000, 1000);
+      load.repeat(50, () => load.list(prefix));
+    },
+    expected: ({ prefix }) => ({ load: { key: `"${prefix}"` } }),
+  },
+  sorts: {
+    lasts: true,
+    readsOnly: true,
+    async stage({ load, reader, prefix }) {
+      await load.fill(prefix, 40_000, 500);
+      // Another limit each time, since a proxy would answer from its cache.
+      let limit = 0;
+      reader.repeat(200, () => times(4, () => reader.list(prefix, { ...SORTED, limit: ++limit })));
+    },
+    expected: ({ prefix }) => ({
+      load: { key: `"${prefix}"` },
+      trace: `range_begin:${prefix};.*"remote":"ADDRESS:`,
+    }),
+  },
+  'many-small-keys': {
+    async stage({ load, prefix }) {
+      let count = 0;
+      load.repeat(5, () => times(30, () => load.put(`${prefix}session${++count}`)));
+    },
+    expected: ({ prefix }) => ({ load: { key: `"${prefix}"\\*` } }),
+  },
+  transactions: {
+    async stage({ load, prefix }) {
+      load.repeat(30, () => load.fill(prefix, 100, 1000));
+    },
+    expected: ({ prefix }) => ({ load: { key: `"${prefix}"\\*` } }),
+  },
+  'many-events': {
+    isSharedByProxy: true,
+    async stage({ load }, _, busyKey) {
+      load.watch(busyKey, 2000).resume();
+    },
+    expected: () => ({ load: {} }),
+  },
+  'watch-from-old-revisions': {
+    async stage({ load, prefix }, { asked }) {
+      const { header } = await asked.client.kv.get(prefix);
+      await load.fill('/registry/events/', 20_000, 100);
+      load.repeat(0, async () => {
+        const stream = load.watch(`${prefix}quiet`, 1, header.revision).resume();
+        await delay(200);
+        stream.destroy();
+      });
+    },
+    expected: () => ({ load: {} }),
+  },
+  'range-deletion': {
+    async stage({ load, prefix }) {
+      await load.fill(prefix, 100_000, 1);
+      await load.delete(prefix);
+    },
+    expected: ({ prefix }) => ({ trace: `"delete_range".*key:${prefix};.*"remote":"ADDRESS:` }),
+  },
+  revocation: {
+    async stage({ load, prefix }) {
+      await load.grant(3600, 0x77n);
+      await load.fill(prefix, 60_000, 1, 0x77n);
+      await load.revoke(0x77n);
+    },
+    expected: ({ prefix }) => ({
+      trace: `"lease_revoke".*lease:0+77; key:${prefix}0;.*deleted:60000;.*"remote":"ADDRESS:`,
+    }),
+  },
+  expiry: {
+    async stage({ load, prefix }, { asked: { client } }) {
+      await load.grant(5, 0x78n);
+      const filled = load.fill(prefix, 60_000, 1, 0x78n).then(() => true);
+      while (!(await Promise.race([filled, delay(500)]))) await client.leases.keepAliveOnce(0x78n);
+    },
+    expected: ({ prefix }) => ({
+      trace: `"lease_revoke".*lease:0+78; key:${prefix}0;.*"remote":""`,
+    }),
+  },
+  'slow-disk': {
+    lasts: true,
+    async stage({ load, prefix }, { serving }) {
+      serving.disk.slowSyncs(300);
+      load.repeat(50, () => load.put(`${prefix}state`));
+    },
+    expected: () => ({ trace: '"longest":"disk".*"work_ms":0' }),
+  },
+  'leaked-watchers': {
+    isSharedByProxy: true,
+    async stage({ load, prefix }, { serving, proxy }) {
+      load.watch(`${prefix}state`, 40_000).resume();
+      await until('the watchers', async () =>
+        (proxy ? /watcher_total 1\n/ : /watcher_total 40000/).test(
+          await serving.whenProbed('/metrics', 200),
+        ),
+      );
+    },
+    expected: () => ({ memory: 'watchers' }),
+  },
+  // The last one, because its leases stay.
+  'leaked-leases': {
+    async stage({ load }) {
+      for (let i = 0; i < 30; i++) await times(500, () => load.grant(86_400));
+      load.repeat(100, () => load.grant(86_400));
+    },
+    expected: () => ({ database: { part: '\\d+ leases' }, memory: 'leases' }),
   },
 };
-
-export function stage<T>(
-  name: keyof typeof INCIDENTS,
-  seed: number,
-  use: (member: TestMember, culprit: Party) => Promise<T>,
-): Promise<T> {
-  return TestCluster.run({ size: 1, args: ['--enable-pprof'] }, async ({ members: [member] }) => {
-    const prng = new Prng(seed);
-    const apps = [...APPS];
-    const [culprit, innocent] = [0, 1].map((): Party => {
-      const [app] = apps.splice(prng.below(apps.length), 1);
-      const address = `127.0.${APPS.indexOf(app)}.${2 + prng.below(250)}`;
-      return { address, prefix: `/${app}/`, load: new Workload(member, address) };
-    });
-    const { load, prefix } = innocent;
-    await load.fill(prefix, 1000, 1000);
-    load.watch(`${prefix}state`, 20).resume();
-    load.repeat(20, () => load.list(`${prefix}state`));
-    load.repeat(50, () => load.put(`${prefix}state`));
-    await INCIDENTS[name](culprit);
-    return await use(member, culprit);
-  });
-}

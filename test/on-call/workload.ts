@@ -15,7 +15,10 @@ export class Workload {
   readonly #session: ClientHttp2Session;
 
   /** It ends when the member does. */
-  constructor({ url, clientPort: port }: TestMember, localAddress = '127.0.0.1') {
+  constructor(
+    { url, clientPort: port }: Pick<TestMember, 'url' | 'clientPort'>,
+    localAddress = '127.0.0.1',
+  ) {
     const socket = createConnection({ host: '127.0.0.1', port, localAddress });
     this.#session = connect(url, { createConnection: () => socket, maxSessionMemory: 1000 }).on(
       'error',
@@ -42,13 +45,14 @@ export class Workload {
     );
   }
 
-  async fill(prefix: string, count: number, sizeBytes: number): Promise<void> {
+  async fill(prefix: string, count: number, sizeBytes: number, lease = 0n): Promise<void> {
     for (let first = 0; first < count; first += 100) {
       const success = Array.from({ length: 100 }, (_, i) =>
         rpc.createRequestOp({
           requestPut: rpc.createPutRequest({
             key: Buffer.from(`${prefix}${first + i}`),
             value: Buffer.alloc(sizeBytes, `${i}`),
+            lease,
           }),
         }),
       );
@@ -56,9 +60,27 @@ export class Workload {
     }
   }
 
+  delete(prefix: string): Promise<unknown> {
+    const key = Buffer.from(prefix);
+    const request = rpc.createDeleteRangeRequest({ key, rangeEnd: prefixRangeEnd(key) });
+    return this.#call('KV/DeleteRange', rpc.encodeDeleteRangeRequest(request));
+  }
+
+  grant(ttl: number, id = 0n): Promise<unknown> {
+    return this.#call('Lease/LeaseGrant', rpc.encodeLeaseGrantRequest({ ttl, id }));
+  }
+
+  revoke(id: bigint): Promise<unknown> {
+    return this.#call('Lease/LeaseRevoke', rpc.encodeLeaseRevokeRequest({ id }));
+  }
+
+  close(): void {
+    this.#session.destroy();
+  }
+
   /** The stream is not read until it is resumed. */
-  watch(key: string, count: number): ClientHttp2Stream {
-    const createRequest = rpc.createWatchCreateRequest({ key: Buffer.from(key) });
+  watch(key: string, count: number, startRevision = 0): ClientHttp2Stream {
+    const createRequest = rpc.createWatchCreateRequest({ key: Buffer.from(key), startRevision });
     const message = framed(rpc.encodeWatchRequest(rpc.createWatchRequest({ createRequest })));
     const stream = this.#open('Watch/Watch');
     stream.write(Buffer.alloc(count * message.length, message));
