@@ -6,7 +6,7 @@ import type { EtcdUserSpec, EtcdUserStatus } from './gen/etcd-user.ts';
 import type { ObjectMeta } from './meta.ts';
 import { parseQuantity } from './quantity.ts';
 import { checkSchema, type Problem } from './schema.ts';
-import { USER_SPEC_SCHEMA } from './user-schema.ts';
+import { RESERVED_KEY_MESSAGE, RESERVED_KEYS, USER_SPEC_SCHEMA } from './user-schema.ts';
 
 export interface EtcdUser {
   readonly apiVersion: typeof API_VERSION;
@@ -37,6 +37,11 @@ export function validateUser(user: EtcdUser): readonly Problem[] {
   return [
     ...tenancyProblems(user.spec),
     ...(isReserved ? [{ path: 'spec.username', message }] : []),
+    ...(user.spec.secretKeys ?? []).flatMap(({ name }, index) =>
+      RESERVED_KEYS.includes(name)
+        ? [{ path: `spec.secretKeys[${index}]`, message: RESERVED_KEY_MESSAGE }]
+        : [],
+    ),
     ...(user.spec.permissions ?? []).flatMap(({ prefix, key, rangeEnd }, index) =>
       (prefix === undefined) === (key === undefined) ||
       (rangeEnd !== undefined && key === undefined)

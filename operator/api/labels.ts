@@ -77,6 +77,8 @@ export const ANNOTATION_END_REVOKED_STREAMS = 'etcd-ts.io/end-revoked-streams';
 export const ANNOTATION_QUOTA_MODE = 'etcd-ts.io/default-quota-mode';
 /** Updated when a Pod's Secrets change, which makes the kubelet resync the Pod immediately. */
 export const ANNOTATION_FILES = 'etcd-ts.io/files';
+/** On an EtcdUser's Secret: the keys that the operator keeps there beside the credentials. */
+export const ANNOTATION_EXTRA_KEYS = 'etcd-ts.io/extra-keys';
 /** On a hibernated EtcdCluster: the number of members to resume with. */
 export const ANNOTATION_AWAKE = 'etcd-ts.io/replicas-awake';
 

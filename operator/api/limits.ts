@@ -54,6 +54,8 @@ export const BACKUPS_KEPT_MAX = 366;
 export const USERNAME_LENGTH_MAX = 64;
 /** Each permission is checked on every call of the user. Tenants need only a few. */
 export const PERMISSIONS_MAX = 64;
+/** A Secret has at most eight keys to copy, and a few programs with different names for them. */
+export const SECRET_KEYS_MAX = 32;
 
 /** A termination message has at most 4096 bytes, and its beginning states the error. */
 export const RESTORE_TEXT_MAX = 2_048;

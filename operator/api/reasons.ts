@@ -293,6 +293,8 @@ export const EVENT_REASONS = {
   CertificateRequested: 'The operator requested a certificate from cert-manager.',
   CertificateIssued: 'A Secret got a new certificate, or another CA to trust.',
   SecretCreated: 'A Secret with a password was created.',
+  SecretUpdated:
+    'The endpoint or the keys of spec.secretKeys were written to the Secret of an EtcdUser.',
   AuthEnabled: 'Authentication was enabled.',
   AuthDisabled: 'Authentication was disabled.',
   KeysDeleted: 'The keys of a deleted EtcdUser were deleted (whenDeleted: Delete).',

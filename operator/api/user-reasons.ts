@@ -20,6 +20,8 @@ export const USER_REASONS = {
     'There is a Secret with the name in the message that does not belong to this EtcdUser. It is left alone. Delete it, or create another EtcdUser with its own secretName.',
   SecretInvalid:
     'The Secret of this EtcdUser has no usable password. Delete it: the operator creates a new one.',
+  SecretKeyUnavailable:
+    'The user exists, but spec.secretKeys copies a key that its Secret does not have. The TLS settings of the EtcdCluster decide whether users get a password, a certificate or no Secret. Change those, or spec.secretKeys.',
   LimitsUnsupported:
     'The user exists, but the members run Go etcd or an older etcd-ts, which enforce no limits or quotas. Change the image, or remove spec.limits and spec.quotas.',
   InvalidSpec: 'The specification breaks a rule, named in the message.',

@@ -1,7 +1,7 @@
 // The structural schema of EtcdUser, and its immutable fields.
 
 import { CONDITION_SCHEMA } from './condition-schema.ts';
-import { PERMISSIONS_MAX, USERNAME_LENGTH_MAX } from './limits.ts';
+import { PERMISSIONS_MAX, SECRET_KEYS_MAX, USERNAME_LENGTH_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
 import { type CelRule, keyedList, list, record, type Schema, text, whole } from './schema.ts';
 import {
@@ -35,6 +35,28 @@ const PERMISSION = record(
   },
 );
 
+const ENDPOINT_KEYS = ['endpoints', 'host', 'port'];
+const LOGIN_KEYS = ['username', 'password', 'ca.crt', 'tls.crt', 'tls.key'];
+/** The keys with credentials. former.crt holds the CAs that a rotation has retired. */
+export const CREDENTIAL_KEYS: readonly string[] = [...LOGIN_KEYS, 'former.crt'];
+export const RESERVED_KEYS: readonly string[] = [...ENDPOINT_KEYS, ...CREDENTIAL_KEYS];
+export const RESERVED_KEY_MESSAGE = 'the operator writes a key of this name itself';
+
+const SECRET_KEY = record(
+  'A further key of the Secret, with the value of another.',
+  {
+    // Kubernetes refuses "." and names that begin with "..".
+    name: text('Name of the key.', { pattern: '^\\.?[-_A-Za-z0-9][-._A-Za-z0-9]*$' }),
+    from: text('Key whose value it has.', { enum: [...ENDPOINT_KEYS, ...LOGIN_KEYS] }),
+  },
+  {
+    required: ['name', 'from'],
+    'x-kubernetes-validations': [
+      { rule: `!(self.name in ${JSON.stringify(RESERVED_KEYS)})`, message: RESERVED_KEY_MESSAGE },
+    ],
+  },
+);
+
 /** Changing these would leave the old user in etcd, or the old Secret with its credentials. */
 const FIXED: readonly CelRule[] = ['clusterName', 'username', 'secretName'].map((field) => ({
   rule: `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`,
@@ -55,6 +77,11 @@ export const USER_SPEC_SCHEMA: Schema = record(
     quotas: QUOTAS_SCHEMA,
     secretName: objectName(
       'Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd").',
+    ),
+    secretKeys: keyedList(
+      'Further keys of the Secret, for programs that expect other names. They follow each renewal. Any list, also an empty one, adds endpoints, host and port to a Secret of release 0.6.0 or earlier.',
+      SECRET_KEY,
+      { key: 'name', maxItems: SECRET_KEYS_MAX },
     ),
     whenDeleted: text(
       'Keys of a deleted EtcdUser. Delete removes those that it may write and no other EtcdUser may see.',

@@ -55,10 +55,10 @@ export interface UserRoundPorts {
   readonly looked: Map<string, Look>;
 }
 
-/** Includes the rotation phase, because user certificates follow each step of a CA rotation. */
+/** Includes the state of TLS, because Secrets follow each step of a CA rotation, and the scheme. */
 export interface Look {
   readonly atMs: number;
-  readonly rotation: string | undefined;
+  readonly tls: string;
 }
 
 interface Work {
@@ -107,11 +107,11 @@ async function reconcileUser(ports: UserRoundPorts, work: Work): Promise<number>
   const { known, signals } = work;
   const { uid = '' } = known.user.metadata;
   const judged = judgeUser(known, clock.nowMs());
-  const rotation = known.cluster?.status?.caRotation?.phase;
+  const { caRotation, encrypted = [] } = known.cluster?.status ?? {};
+  const tls = `${caRotation?.phase} ${encrypted}`;
   const last = looked.get(uid);
   const isFresh =
-    last?.rotation === rotation &&
-    Math.abs(clock.nowMs() - (last?.atMs ?? 0)) < lookMsOf(known.user);
+    last?.tls === tls && Math.abs(clock.nowMs() - (last?.atMs ?? 0)) < lookMsOf(known.user);
   if (judged === undefined && isReady(known.user) && isFresh) return 0;
   const step = judged ?? planUser(await ask(ports, work), clock.nowMs());
   work.hasChanges = step.acts.length > 0;
@@ -121,7 +121,7 @@ async function reconcileUser(ports: UserRoundPorts, work: Work): Promise<number>
     ports.users.recordEvent(known.user, act.event);
   }
   if (judged === undefined && step.acts.length === 0) {
-    looked.set(uid, { atMs: clock.nowMs(), rotation });
+    looked.set(uid, { atMs: clock.nowMs(), tls });
   } else {
     looked.delete(uid);
   }

@@ -7,7 +7,9 @@ import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { sourceRootOf } from '../api/takeover.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
+import type { ObservedExtras } from '../model/secrets.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
+import { extrasIn, withExtras } from './extra-keys.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
 import { type SecretDecoder, SecretReader, secretsIn, secretValue } from './secret-reader.ts';
@@ -22,6 +24,7 @@ interface Known {
   /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
+  readonly extras?: ObservedExtras;
 }
 
 type LoginAct = KubeAct & { readonly kind: 'createLogin' };
@@ -59,9 +62,8 @@ export class LoginSecrets {
   ): Promise<ObservedLogin> {
     const found = await this.#reader.look(place, loginOf(user), signal);
     if (found.kind !== 'present') return found;
-    const { problem, ownerUid: owner } = found.content;
-    const isOwn = owner === ownerUid;
-    return { kind: 'present', isOwn, ...(problem === undefined ? {} : { problem }) };
+    const { login: _, ownerUid: owner, ...facts } = found.content;
+    return { kind: 'present', isOwn: owner === ownerUid, ...facts };
   }
 
   /** `secret` is "namespace/name". */
@@ -74,17 +76,17 @@ export class LoginSecrets {
     this.#reader.forget(secret);
   }
 
-  async create({ metadata, user }: LoginAct, signal: AbortSignal): Promise<void> {
+  async create({ metadata, user, extras }: LoginAct, signal: AbortSignal): Promise<void> {
     const { namespace = 'default', name } = metadata;
     const password = randomBytes(PASSWORD_BYTES).toString('base64url');
+    const data = { username: secretValue(user), password: secretValue(password) };
     const answer = await this.#api.create(
       secretsIn(namespace),
       {
         apiVersion: 'v1',
         kind: 'Secret',
         type: 'kubernetes.io/basic-auth',
-        metadata,
-        data: { username: secretValue(user), password: secretValue(password) },
+        ...withExtras({ metadata, data }, extras, undefined),
       },
       signal,
     );
@@ -103,11 +105,11 @@ function decodeLogin(raw: unknown, user: string): Known {
     return found === undefined ? undefined : Buffer.from(found, 'base64').toString();
   });
   const problem = problemWith({ name, password }, user);
-  const ownerUid = ownerUidOf(raw);
-  return problem === undefined ? { ownerUid, login: { user, password } } : { ownerUid, problem };
+  const found = problem === undefined ? { login: { user, password } } : { problem };
+  return { ownerUid: ownerUidOf(raw), ...found, ...extrasIn(raw) };
 }
 
-function ownerUidOf(raw: unknown): string | undefined {
+export function ownerUidOf(raw: unknown): string | undefined {
   const owners = listAt(recordAt(raw, 'metadata'), 'ownerReferences');
   return textAt(owners.find(({ controller }) => controller === true) ?? {}, 'uid');
 }

@@ -12,6 +12,7 @@ import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../model/secrets.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
+import { extrasIn, withExtras } from './extra-keys.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { type SecretLook, SecretReader, secretsIn, secretValue } from './secret-reader.ts';
@@ -117,17 +118,13 @@ export class TlsSecrets {
       ...(dropped === former ? {} : { [FORMER]: secretValue(dropped) }),
     };
     const place = secretsIn(namespace);
+    const known = before === undefined ? {} : { uid, resourceVersion: before.resourceVersion };
+    const metadata = { ...template.metadata, ...known };
+    const body = withExtras({ metadata, data }, act.extras, before?.facts.extras);
     const answer =
       before === undefined
-        ? await this.#api.create(place, secretOf(template.metadata, data), signal)
-        : await this.#api.patch(
-            { ...place, name },
-            {
-              metadata: { ...template.metadata, uid, resourceVersion: before.resourceVersion },
-              data,
-            },
-            signal,
-          );
+        ? await this.#api.create(place, secretOf(body), signal)
+        : await this.#api.patch({ ...place, name }, body, signal);
     this.#reader.remember({ namespace, name }, decodeSecret, answer);
   }
 
@@ -203,6 +200,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
       ...inspect({ certificate, key, authorities }),
       former: fingerprintsOf(former),
       ...(pemLists.length === 0 ? {} : { pemLists }),
+      ...extrasIn(raw),
     },
     material: { ca: authorities ?? '', cert: certificate ?? '', key: key ?? '' },
     former,
@@ -225,8 +223,8 @@ function pairOf({ material }: Known): KeyPair {
   return { certificate: material.cert, key: material.key };
 }
 
-function secretOf(metadata: object, data: Json): Json {
-  return { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data };
+function secretOf(body: object): Json {
+  return { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', ...body };
 }
 
 function decode(data: Json, name: string): string | undefined {

@@ -5,14 +5,20 @@ import { type EtcdUser, USER_FINALIZER, usernameOf, userSecretName } from '../ap
 import { tlsSecretNames } from '../api/tls.ts';
 import type { EventText } from '../model/action.ts';
 import type { ClusterKey } from '../model/observed.ts';
+import type { ExtraKeys } from '../model/secrets.ts';
 import type { ObservedUser, UserAct } from '../model/users.ts';
+import { recordAt, textAt } from './decode.ts';
 import type { EventRecorder } from './event-recorder.ts';
+import { extrasIn, withExtras } from './extra-keys.ts';
+import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
-import type { LoginSecrets } from './login-secrets.ts';
+import { type LoginSecrets, ownerUidOf } from './login-secrets.ts';
 import type { ObjectStore } from './object-store.ts';
+import { secretsIn } from './secret-reader.ts';
 import type { TlsSecrets } from './tls-secrets.ts';
 
 export interface UserObjectsParts {
+  readonly api: KubeApi;
   readonly store: ObjectStore;
   readonly events: EventRecorder;
   readonly secrets: TlsSecrets;
@@ -65,6 +71,8 @@ export class UserObjects {
         return await this.#parts.logins.create(act, signal);
       case 'issueCertificate':
         return await this.#parts.secrets.issue(act, signal);
+      case 'setExtraKeys':
+        return await this.#setExtraKeys(user, act.extras, signal);
       default:
         return await this.#setFinalizer(user, act.kind === 'addUserFinalizer', signal);
     }
@@ -82,6 +90,24 @@ export class UserObjects {
   recordEvent({ apiVersion, kind, metadata }: EtcdUser, event: EventText): void {
     const { name, namespace = 'default', uid = '' } = metadata;
     this.#parts.events.record({ apiVersion, kind, namespace, name, uid }, event);
+  }
+
+  async #setExtraKeys(user: EtcdUser, wanted: ExtraKeys, signal: AbortSignal): Promise<void> {
+    const { api, secrets, logins } = this.#parts;
+    const { namespace = 'default', uid } = user.metadata;
+    const name = userSecretName(user);
+    const place = { ...secretsIn(namespace), name };
+    try {
+      const secret = await api.get(place, signal);
+      if (ownerUidOf(secret) !== uid) {
+        throw new KubeError(`the Secret ${name} has been replaced`, { status: 409 });
+      }
+      const metadata = { resourceVersion: textAt(recordAt(secret, 'metadata'), 'resourceVersion') };
+      const body = { metadata, data: recordAt(secret, 'data') };
+      await api.patch(place, withExtras(body, wanted, extrasIn(secret).extras), signal);
+    } finally {
+      for (const cache of [secrets, logins]) cache.forget(`${namespace}/${name}`);
+    }
   }
 
   async #setFinalizer(user: EtcdUser, isWanted: boolean, signal: AbortSignal): Promise<void> {

@@ -39,7 +39,7 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   ],
   '0.5.0': [],
   '0.6.0': [],
-  '0.7.0': [],
+  '0.7.0': ['EtcdUser.spec.secretKeys'],
 };
 
 /** Fields that a rollback may drop, since they affect neither access nor stored data. */
@@ -68,6 +68,7 @@ const CONSEQUENCES: Readonly<Record<string, string>> = {
   endRevokedStreams: 'keeps the watches of deleted users open',
   ignoreCommonName: "takes a certificate's common name for a user, also if it is root",
   quotas: 'has no quotas',
+  secretKeys: 'does not renew these keys, so programs must first use the standard ones',
 };
 
 export interface LostField {

@@ -1,6 +1,8 @@
 // Types for the observed state of etcd's users and roles, and for changes to them. They hold no
 // passwords: actions and queries name a Secret, which operator/kube and operator/member resolve.
 
+import type { ObservedExtras } from './secrets.ts';
+
 export type Access = 'read' | 'write' | 'readwrite';
 
 /** A role's access to a key range. Bytes are hexadecimal, and an end of "00" means unbounded. */
@@ -64,7 +66,12 @@ export type ObservedLogin =
   | { readonly kind: 'missing' }
   | { readonly kind: 'unknown'; readonly message: string }
   /** `problem`: why its password cannot be used. */
-  | { readonly kind: 'present'; readonly isOwn: boolean; readonly problem?: string };
+  | {
+      readonly kind: 'present';
+      readonly isOwn: boolean;
+      readonly problem?: string;
+      readonly extras?: ObservedExtras;
+    };
 
 /** One change to users, roles or their keys. It succeeds if it is already in effect. */
 export type AuthCall =

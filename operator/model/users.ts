@@ -5,7 +5,7 @@ import type { EtcdUser } from '../api/etcd-user.ts';
 import type { EtcdUserStatus } from '../api/gen/etcd-user.ts';
 import type { Action, ActionKind, EventText } from './action.ts';
 import type { ObservedLogin, SeenAccount } from './auth.ts';
-import type { ObservedSecret } from './secrets.ts';
+import type { ExtraKeys, ObservedSecret } from './secrets.ts';
 
 /** The state available from the caches. */
 export interface KnownUser {
@@ -28,6 +28,7 @@ export interface ObservedUser extends KnownUser {
 
 export type UserAct =
   | { readonly kind: 'addUserFinalizer' | 'removeUserFinalizer'; readonly event: EventText }
+  | { readonly kind: 'setExtraKeys'; readonly extras: ExtraKeys; readonly event: EventText }
   | Extract<Action, { readonly kind: UserActKind }>;
 type UserActKind = ActionKind & ('createLogin' | 'issueCertificate' | 'changeAuth');
 

@@ -76,6 +76,10 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'Pod',
     'A copy of status.endRevokedStreams, which survives a restore of the objects.',
   ],
+  ANNOTATION_EXTRA_KEYS: [
+    'Secret',
+    "The keys that the operator keeps in an EtcdUser's Secret beside the credentials.",
+  ],
   ANNOTATION_FILES: [
     'Pod',
     'Changes with its Secrets, so that the kubelet refreshes the mounted files at once.',

@@ -38,6 +38,13 @@ export interface EtcdUserSpec {
   }[];
   /** Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd"). */
   readonly secretName?: string;
+  /** Further keys of the Secret, for programs that expect other names. They follow each renewal. Any list, also an empty one, adds endpoints, host and port to a Secret of release 0.6.0 or earlier. */
+  readonly secretKeys?: readonly {
+    /** Name of the key. */
+    readonly name: string;
+    /** Key whose value it has. */
+    readonly from: 'endpoints' | 'host' | 'port' | 'username' | 'password' | 'ca.crt' | 'tls.crt' | 'tls.key';
+  }[];
   /** Keys of a deleted EtcdUser. Delete removes those that it may write and no other EtcdUser may see. */
   readonly whenDeleted?: 'Retain' | 'Delete';
 }

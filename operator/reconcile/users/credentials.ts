@@ -13,6 +13,7 @@ import type { ObservedUser, UserAct } from '../../model/users.ts';
 import { CERTIFICATE_LIFETIME_MS } from '../../specs/limits.ts';
 import { isPremature } from '../tls/certificates.ts';
 import { RENEWED_AT_FRACTION } from '../view/limits.ts';
+import { wantedExtras } from './extra-keys.ts';
 
 export type Credentials =
   /** The operator signs it. */
@@ -31,17 +32,20 @@ export function keepSecret(seen: ObservedUser, nowMs: number): readonly UserAct[
   const { user, cluster } = seen;
   if (cluster === undefined) return [];
   const metadata = metadataOf(user, cluster);
+  const wanted = wantedExtras(seen);
+  const extras = wanted === undefined ? {} : { extras: wanted };
   if (credentialsOf(cluster) === 'password') {
     if (seen.login?.kind !== 'missing') return [];
     const event = normal('SecretCreated', `${metadata.name}: name and password of the user`);
-    return [{ kind: 'createLogin', user: usernameOf(user), metadata, event }];
+    return [{ kind: 'createLogin', user: usernameOf(user), metadata, ...extras, event }];
   }
   const change = credentialsOf(cluster) === 'certificate' ? changeOf(seen, nowMs) : undefined;
   if (change === undefined) return [];
   const { why, ...how } = change;
   const uid = seen.certificate?.kind === 'present' ? { uid: seen.certificate.uid } : {};
   const event = normal('CertificateIssued', `${metadata.name}: ${why}`);
-  return [{ kind: 'issueCertificate', template: templateOf(user, cluster), ...uid, ...how, event }];
+  const template = templateOf(user, cluster);
+  return [{ kind: 'issueCertificate', template, ...uid, ...how, ...extras, event }];
 }
 
 type Change = { readonly why: string } & Pick<IssueAct, 'isTrustOnly' | 'others'>;

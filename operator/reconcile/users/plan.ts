@@ -24,6 +24,7 @@ import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/use
 import { CONDITION_AGE_MS_MAX } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { credentialsOf, keepSecret } from './credentials.ts';
+import { keepExtras, problemWithExtras } from './extra-keys.ts';
 import { overlap, permissionsOf } from './permissions.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 
@@ -62,7 +63,10 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const wanted = permissionsOf(user.spec.permissions ?? []);
   const tenancy = planTenancy(seen);
   const calls = [...callsForTenant(accountOf(seen), wanted, seen.account), ...tenancy.calls];
-  const acts = [...keepSecret(seen, nowMs), ...calls.map(actOf)];
+  const secret = keepSecret(seen, nowMs);
+  // Last, because writing them drops the cached password, which the calls need.
+  const extras = secret.length === 0 ? keepExtras(seen) : [];
+  const acts = [...secret, ...calls.map(actOf), ...extras];
   const [next] = acts;
   const verdict: Verdict =
     next === undefined
@@ -155,6 +159,8 @@ function verdictAtRest(seen: ObservedUser, isRecorded: boolean): Verdict {
     return { reason: 'LimitsUnsupported', message: 'the members enforce no limits or quotas' };
   }
   if (!isRecorded) return { reason: 'UserPending', message: 'quotas are about to be set' };
+  const lacking = problemWithExtras(seen);
+  if (lacking !== undefined) return { reason: 'SecretKeyUnavailable', message: lacking };
   return { reason: 'UserReady', message: readyText(seen) };
 }
 

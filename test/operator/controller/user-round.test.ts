@@ -48,7 +48,7 @@ beforeAll(async () => {
   const url = `http://${member.endpoint}`;
   const login = { cluster: 'db/main', urls: [url], secrets: ['db/root'], isCertified: false };
   const there = [{ name: 'main-a', url, login }];
-  const parts = { store, events, secrets, logins };
+  const parts = { api: kubeApi, store, events, secrets, logins };
   await store.start(stop.signal);
   const clock = {
     nowMs: () => Date.now(),

@@ -178,6 +178,45 @@ spec:
                     of the EtcdUser and "-etcd").
                   maxLength: 253
                   pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
+                secretKeys:
+                  type: array
+                  description: >-
+                    Further keys of the Secret, for programs that expect other names. They follow
+                    each renewal. Any list, also an empty one, adds endpoints, host and port to a
+                    Secret of release 0.6.0 or earlier.
+                  items:
+                    type: object
+                    description: A further key of the Secret, with the value of another.
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the key.
+                        maxLength: 253
+                        pattern: ^\.?[-_A-Za-z0-9][-._A-Za-z0-9]*$
+                      from:
+                        type: string
+                        description: Key whose value it has.
+                        enum:
+                          - endpoints
+                          - host
+                          - port
+                          - username
+                          - password
+                          - ca.crt
+                          - tls.crt
+                          - tls.key
+                    required:
+                      - name
+                      - from
+                    x-kubernetes-validations:
+                      - rule: >-
+                          !(self.name in
+                          ["endpoints","host","port","username","password","ca.crt","tls.crt","tls.key","former.crt"])
+                        message: the operator writes a key of this name itself
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 whenDeleted:
                   type: string
                   description: >-
