@@ -8252,7 +8252,8 @@ spec:
                   type: array
                   description: >-
                     Ready, Available, Progressing, Applied, Degraded, Protected, Secured,
-                    Authenticated, Archived, RotatingAuthorities, DisksHealthy, MemberStranded.
+                    Authenticated, Archived, RotatingAuthorities, DisksHealthy, MemberStranded,
+                    NeverCompacted.
                   items:
                     type: object
                     description: A condition.

@@ -15,6 +15,7 @@ export const CONDITION_TYPES = [
   'RotatingAuthorities',
   'DisksHealthy',
   'MemberStranded',
+  'NeverCompacted',
 ] as const;
 export type ConditionType = (typeof CONDITION_TYPES)[number];
 
@@ -42,6 +43,8 @@ export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
     'No member reports a stalled disk or damaged data. Absent while no member reports on its disk; Go etcd does not.',
   MemberStranded:
     'A voter is down and waits for its node, because no other node is free. Unknown when the operator cannot tell whether one is. Present only during the wait.',
+  NeverCompacted:
+    'The cluster has kept every revision, and uses more than half of its quota. Present only then. It is advice, and affects no other condition.',
 };
 
 /** Condition reasons, each with its meaning and remedy. */
@@ -233,6 +236,9 @@ export const CONDITION_REASONS = {
     'A new member could not be scheduled, or would put more voters on one node or in one zone. End the maintenance, add a node, or replace the member with the command in the message.',
   FreeNodeUnknown:
     'The operator cannot read all Nodes, cannot tell which of them have room, or finds free ones only in another zone. It replaces the member after six times replacement.unhealthyAfter, perhaps beside another voter.',
+  // NeverCompacted
+  HalfOfQuotaUsed:
+    'Writes will stop at the quota. Set options.autoCompactionMode and autoCompactionRetention, let a client compact, or raise options.quotaBackendBytes.',
   // Archived
   LogArchived:
     'The log is archived up to the last seconds. The message and status.archive.restorable have the time ranges that can be restored. Nothing to do.',

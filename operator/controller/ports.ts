@@ -72,6 +72,8 @@ export interface MemberPort {
   loaded(endpoint: MemberEndpoint, signal: AbortSignal): Promise<LoadedCertificates>;
   /** The leader's archive metrics; undefined if it writes no archive. */
   archive(endpoint: MemberEndpoint, signal: AbortSignal): Promise<ArchiveFigures | undefined>;
+  /** Whether the member's history was ever compacted. Costs it one read. */
+  isCompacted(endpoint: MemberEndpoint, signal: AbortSignal): Promise<boolean>;
   /** Queries a Pod whose data is being restored; undefined between two phases. */
   restoreProgress(
     endpoint: MemberEndpoint,

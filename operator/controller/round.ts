@@ -29,6 +29,7 @@ import {
 } from './limits.ts';
 import { observeArchive } from './observe-archive.ts';
 import { loginOf, observeAuth } from './observe-auth.ts';
+import { observeCompaction } from './observe-compaction.ts';
 import { observeJoinObstacle } from './observe-joining.ts';
 import { answeringSource, observeSource } from './observe-source.ts';
 import { observeRestored } from './restored.ts';
@@ -152,6 +153,9 @@ async function observeMembers(
   const archive = await observeArchive({ ...objects, statuses }, endpoints, (leader) =>
     member.archive(leader, within(STATUS_DEADLINE_MS)),
   );
+  const compaction = await observeCompaction({ ...objects, statuses }, endpoints, (leader) =>
+    member.isCompacted(leader, within(STATUS_DEADLINE_MS)),
+  );
   const auth = await observeAuth({ ...objects, memberList, statuses }, (accounts) =>
     member.auth(endpoints, accounts, within(MEMBER_LIST_DEADLINE_MS)),
   );
@@ -166,6 +170,7 @@ async function observeMembers(
     memberList,
     statuses,
     loaded,
+    ...compaction,
     ...(alarms === undefined ? {} : { alarms }),
     ...(archive === undefined ? {} : { archive }),
     ...(auth === undefined ? {} : { auth }),

@@ -28,6 +28,7 @@ import type {
 import { readArchiveFigures } from './archive-figures.ts';
 import type { PasswordSource, Way } from './cluster-tokens.ts';
 import { ClusterUsers, wayOf } from './cluster-users.ts';
+import { isCompacted } from './compaction.ts';
 import { compareData } from './compare-data.ts';
 import { codeOf } from './error-code.ts';
 import { LEADER_SEARCH_MS } from './limits.ts';
@@ -198,6 +199,10 @@ export class EtcdMembers {
 
   async archive({ url }: MemberEndpoint, signal: AbortSignal): Promise<ArchiveFigures | undefined> {
     return await readArchiveFigures(url, signal);
+  }
+
+  async isCompacted(endpoint: MemberEndpoint, signal: AbortSignal): Promise<boolean> {
+    return await isCompacted(this.#clients.get(endpoint), signal);
   }
 
   async restoreProgress(

@@ -275,6 +275,8 @@ export interface Observed extends ObservedObjects {
   readonly alarms?: readonly Alarm[];
   /** Undefined if the archive was not queried, or there was no response. */
   readonly archive?: ObservedArchive;
+  /** Whether the history was ever compacted. Queried only past half of the quota. */
+  readonly isCompacted?: boolean;
   /** Undefined if authentication was not queried. */
   readonly auth?: ObservedAuth;
   /** Why a new member could not join now. Examined only while a voter counts as unhealthy. */

@@ -197,6 +197,10 @@ class WillingMembers implements MemberPort {
     return Promise.reject(new Error('these clusters have no archive'));
   }
 
+  isCompacted(): ReturnType<MemberPort['isCompacted']> {
+    return Promise.reject(new Error('these clusters are nearly empty'));
+  }
+
   restoreProgress(): ReturnType<MemberPort['restoreProgress']> {
     return Promise.reject(new Error('these clusters are not restored'));
   }

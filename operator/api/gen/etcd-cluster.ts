@@ -691,7 +691,7 @@ export interface EtcdClusterStatus {
     /** Active alarms. */
     readonly alarms?: readonly string[];
   }[];
-  /** Ready, Available, Progressing, Applied, Degraded, Protected, Secured, Authenticated, Archived, RotatingAuthorities, DisksHealthy, MemberStranded. */
+  /** Ready, Available, Progressing, Applied, Degraded, Protected, Secured, Authenticated, Archived, RotatingAuthorities, DisksHealthy, MemberStranded, NeverCompacted. */
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;

@@ -30,6 +30,7 @@ import type { Step } from '../view/step.ts';
 import { isTooFullToShrink } from '../view/surge.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 import { evaluateDisks } from './disks.ts';
+import { evaluateCompaction } from './never-compacted.ts';
 import { evaluateStranded } from './stranded.ts';
 
 /** All conditions, in the order in which they are shown. */
@@ -52,6 +53,7 @@ export function judge(
     evaluateArchive(view),
     evaluateDisks(view),
     evaluateStranded(view),
+    evaluateCompaction(view.observed),
   ];
   return [
     readyCondition(view, available, progressing),

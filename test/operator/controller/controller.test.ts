@@ -120,6 +120,7 @@ class Bench {
       account: async () => ({}),
       auth: async () => world.observe(0)?.auth ?? { kind: 'unknown', message: '' },
       archive: async () => world.observe(0)?.archive?.figures,
+      isCompacted: async () => true,
       restoreProgress: async () => undefined,
       perform: async (_endpoints, action) => {
         this.#act(action);

@@ -44,6 +44,19 @@ describe('members', () => {
     await expect(members.status(DEAD, soon())).rejects.toThrow(/connection refused$/);
   });
 
+  it('tell whether they were ever compacted, and refuse a read for it only once', async () => {
+    const client = new EtcdClient({ endpoints: [server.endpoint], ...PATIENT });
+    const { header } = await client.kv.put('a', '1');
+    expect(await members.isCompacted(alive, soon())).toBe(false);
+    await client.kv.compact(header.revision);
+    client.close();
+    expect(await members.isCompacted(alive, soon())).toBe(true);
+    expect(await members.isCompacted(alive, soon())).toBe(true);
+    const metrics = await (await fetch(`${alive.url}/metrics`)).text();
+    expect(metrics).toMatch(/^grpc_server_handled_total\{.*OutOfRange.*"Range".*\} 1$/m);
+    await expect(members.isCompacted(DEAD, soon())).rejects.toThrow(/connection refused$/);
+  });
+
   it('cannot be listed when nobody is there, with the reason for the condition', async () => {
     const list = members.memberList([DEAD], undefined, soon());
     await expect(list).rejects.toThrow(/connection refused$/);
