@@ -58,6 +58,10 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
     '  archive:',
     'next.key',
   ),
+  ...['kamaji', 'hypershift', 'milvus', 'apisix'].flatMap((page) =>
+    operator(page, 'test/kubernetes/shipped/consumers, except for Helm', 'kubectl apply'),
+  ),
+  ...operator('hypershift', 'test/kubernetes/shipped/consumers/hypershift.ts', 'Unmanaged'),
   ...operator('upgrading', 'test/kubernetes/shipped/roll-back.ts', 'rollout status', 'roll-back'),
 ];
 

@@ -19,6 +19,7 @@ import { problemsText, validateCluster } from '../../../operator/api/validation.
 import { manualBlocks, maybeSpecPart, placeOf } from '../../docs/blocks.ts';
 
 const FOLDER = join(import.meta.dirname, '../../../manifests/samples');
+const CONSUMERS = join(FOLDER, '../consumers');
 const PAGES = join(import.meta.dirname, '../../../docs/operator');
 const HEAD = { apiVersion: 'etcd-ts.io/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'main' } };
 
@@ -58,6 +59,13 @@ function problemsOf(object: object): string {
 it.each(readdirSync(FOLDER))('%s', (name) => {
   const objects = loadAll(readFileSync(join(FOLDER, name), 'utf8')) as readonly object[];
   for (const object of objects) expect(problemsOf(object)).toBe('');
+});
+
+it.each(readdirSync(CONSUMERS))('the sample for %s is valid, and compacts', (name) => {
+  const objects = loadAll(readFileSync(join(CONSUMERS, name, 'etcd.yaml'), 'utf8'));
+  const ours = objects.filter(({ apiVersion }) => apiVersion === HEAD.apiVersion);
+  expect(ours.map(problemsOf).join('')).toBe('');
+  expect(ours[0].spec.options.autoCompactionRetention).toMatch(/^[1-9]/);
 });
 
 /** Our objects in fences of a page; a bare `spec` is a part of an EtcdCluster. */

@@ -1,0 +1,4 @@
+# Values for Kamaji's chart: see docs/operator/kamaji.md.
+defaultDatastoreName: etcd-ts
+kamaji-etcd:
+  deploy: false
