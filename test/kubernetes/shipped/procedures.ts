@@ -1,10 +1,14 @@
 // The procedures and faults that run on the nodes beside examples and life cycles.
 
 import { EARLIER_RELEASES } from '../../support/releases.ts';
+import { runApisix, runMilvus } from './consumers/chart-values.ts';
+import { runHyperShift } from './consumers/hypershift.ts';
+import { runKamaji } from './consumers/kamaji.ts';
 import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runEncryption } from './encryption.ts';
 import { runLargeStore } from './large-store.ts';
 import { MANUAL_JOBS } from './manual.ts';
+import { runNeverCompacted } from './never-compacted.ts';
 import { runNodeUpgrades } from './node-upgrades.ts';
 import {
   runAdmission,
@@ -51,6 +55,11 @@ export const PROCEDURES: readonly Job[] = [
   { name: 'chart-notes', title: 'and helm test work with each combination', run: runChartNotes },
   { name: 'changed-secrets', title: 'take effect or are reported', run: runChangedSecrets },
   { name: 'full-twice', title: 'is remedied twice', run: runFullTwice },
+  { name: 'never-compacted', title: 'is reported at half of the quota', run: runNeverCompacted },
+  { name: 'kamaji', title: 'serves two API servers, by its page', run: runKamaji },
+  { name: 'hypershift', title: 'gets keys that follow renewals, by its page', run: runHyperShift },
+  { name: 'milvus', title: 'gets TLS and a password, by its page', run: runMilvus },
+  { name: 'apisix', title: 'gets a password, by its page', run: runApisix },
   { name: 'takeover-bitnami', title: 'survives evictions and a returning member', run: runBitnami },
   { name: 'takeover-one', title: 'of one member, with the archive and 256Mi', run: runSourceOfOne },
   {

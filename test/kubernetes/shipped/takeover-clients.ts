@@ -35,10 +35,11 @@ export interface Writes {
   readonly summary: string;
 }
 
-/** Starts a write every 50 ms, as independent clients would, whether or not the last has ended. */
-async function writeDuring(
+/** Starts a write at each interval, as independent clients would, whether or not the last has ended. */
+export async function writeDuring(
   write: (name: string) => Promise<number>,
   work: () => Promise<unknown>,
+  intervalMs: number = WRITE_MS,
 ): Promise<Writes> {
   const acknowledged = new Map<string, number>();
   const started: Promise<void>[] = [];
@@ -59,10 +60,10 @@ async function writeDuring(
     if (nowMs - lastMs > pauseMs) [pauseMs, pauseEnd] = [nowMs - lastMs, new Date().toISOString()];
     lastMs = nowMs;
   };
-  const timer = setInterval(() => started.push(one(`written-${started.length}`)), WRITE_MS);
+  const timer = setInterval(() => started.push(one(`written-${started.length}`)), intervalMs);
   try {
     await work();
-    const wanted = acknowledged.size + 40;
+    const wanted = acknowledged.size + 2_000 / intervalMs;
     await until('writes go on', () => acknowledged.size > wanted);
   } finally {
     clearInterval(timer);
@@ -79,7 +80,11 @@ async function writeDuring(
   return { acknowledged, pauseMs: longestMs, failures, summary };
 }
 
-function checkHeld(who: string, { acknowledged }: Writes, held: ReadonlyMap<string, number>): true {
+export function checkHeld(
+  who: string,
+  { acknowledged }: Writes,
+  held: ReadonlyMap<string, number>,
+): true {
   const lost = [...acknowledged].filter(([name, revision]) => held.get(name) !== revision);
   if (lost.length > 0)
     throw new NotConverged(`${who} lacks ${lost.length} writes, first ${lost[0]}`);
