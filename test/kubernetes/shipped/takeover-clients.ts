@@ -35,7 +35,7 @@ export interface Writes {
   readonly summary: string;
 }
 
-/** Starts a write at each interval, as independent clients would, whether or not the last has ended. */
+/** Starts a write at each interval, as independent clients would, even if the last goes on. */
 export async function writeDuring(
   write: (name: string) => Promise<number>,
   work: () => Promise<unknown>,

@@ -1,6 +1,6 @@
-// The pages of Milvus and APISIX. In place of each program runs a client that has only what the Helm
-// values give its Pods, and that calls as the program does. It runs again after every member has
-// been replaced.
+// The pages of Milvus and APISIX. In place of each program runs a client that has only what the
+// Helm values give its Pods, and that calls as the program does. It runs again after every member
+// has been replaced.
 
 import { match } from 'node:assert';
 import { load } from 'js-yaml';

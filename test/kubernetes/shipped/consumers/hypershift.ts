@@ -1,5 +1,5 @@
 // The keys that HyperShift reads follow a renewal and a rotation, and clients that have only those
-// keys connect: Go's etcdctl at each step, and at the end a real API server with HyperShift's flags.
+// keys connect: Go's etcdctl at each step, and then a real API server with HyperShift's flags.
 
 import { match, notStrictEqual, strictEqual } from 'node:assert';
 import { delay, until } from '../../../support/until.ts';

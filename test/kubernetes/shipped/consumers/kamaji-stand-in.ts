@@ -10,7 +10,7 @@ import type { Workspace } from '../workspace.ts';
 import { ApiServerPods } from './api-server-pods.ts';
 import { readSecret } from './recipe.ts';
 
-/** Like Kamaji, openssl signs with the first certificate of ca.crt, and fails if the key differs. */
+/** Like Kamaji, it signs with the first certificate of ca.crt, and fails if the key differs. */
 const SIGN = `openssl req -newkey rsa:2048 -nodes -keyout server.key -subj "/O=system:masters/CN=$TENANT" |
   openssl x509 -req -CA ca.crt -CAkey ca.key -days 3650 -out server.crt \
     -extfile <(printf 'extendedKeyUsage=clientAuth,serverAuth,codeSigning\\nkeyUsage=digitalSignature\\nauthorityKeyIdentifier=keyid')`;
@@ -73,7 +73,7 @@ export class KamajiStandIn {
     return true;
   }
 
-  /** With a new connection each time. This machine has no cluster DNS, so it looks up the Service. */
+  /** Connects anew each time. This machine has no cluster DNS, so it looks up the Service. */
   async asRoot<T>(use: (client: EtcdClient) => Promise<T>): Promise<T> {
     const { certificateAuthority, clientCertificate } = this.#store.tlsConfig;
     const [serverName, port] = this.#store.endpoints[0].split(':');

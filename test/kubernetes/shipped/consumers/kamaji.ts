@@ -1,8 +1,8 @@
 // Two real API servers, set up as Kamaji does it from the page's DataStore, write three times the
 // quota. Meanwhile the cluster is scaled, its certificates are renewed, and its CA is rotated.
 //
-// The sample's quota and retention are scaled down, and a rotation waits for the tenants rather than
-// for an hour.
+// The sample's quota and retention are scaled down, and a rotation waits for the tenants rather
+// than for an hour.
 
 import { deepStrictEqual, ok, rejects } from 'node:assert';
 import { randomBytes, X509Certificate } from 'node:crypto';
@@ -36,7 +36,7 @@ export async function runKamaji(space: Workspace): Promise<string> {
     for (const name of TENANTS) tenants.push(await kamaji.addTenant(name));
     const started = await rolledOut(tenants);
     const summary = await underWrites(tenants, async () => {
-      await allOf([fill(tenants), scaleAndRenew(space, kamaji)]);
+      await Promise.all([fill(tenants), scaleAndRenew(space, kamaji)]);
       for (const tenant of tenants) ok(!(await kamaji.reconcile(tenant)));
       deepStrictEqual(await rolledOut(tenants), started, 'an API server has restarted');
       await rotateAuthority(space, kamaji, tenants);
@@ -144,11 +144,5 @@ async function rotateAuthority(
 }
 
 function rolledOut(tenants: readonly ApiServerPods[]): Promise<readonly string[]> {
-  return allOf(tenants.map((tenant) => tenant.rolledOut()));
-}
-
-/** Unlike Promise.all, leaves nothing running after a failure. */
-async function allOf<T>(work: readonly Promise<T>[]): Promise<readonly T[]> {
-  await Promise.allSettled(work);
-  return await Promise.all(work);
+  return Promise.all(tenants.map((tenant) => tenant.rolledOut()));
 }
