@@ -17,6 +17,8 @@ const IN_PLACE = {
   back: block(PAGE, 'swap-back'),
 };
 const REPLACE = block(PAGE, 'member add new1');
+/** Above the default, with which a new member would raise NOSPACE beside a large database. */
+const QUOTA_BYTES = 8 * 2 ** 30;
 const MIRROR = {
   copy: block('docs/operator/migration.md', 'make-mirror'),
   count: block('docs/operator/migration.md', '--count-only'),
@@ -36,11 +38,11 @@ function useServer(machine: Machine, folder: string): Promise<string> {
   return machine.sh(`ln -sf '${folder}/etcd' /usr/local/bin/etcd`);
 }
 
-function startGo(site: Site, go: string): Promise<Cluster> {
+function startGo(site: Site, go: string, flags = ''): Promise<Cluster> {
   return Cluster.start(site, {
     start: async (machine) => {
       await useServer(machine, go);
-      await machine.type(`etcd ${machine.own(FLAGS)}`);
+      await machine.type(`etcd ${machine.own(FLAGS)} ${flags}`);
     },
   });
 }
@@ -80,12 +82,13 @@ async function inPlace(site: Site, go: string): Promise<void> {
 }
 
 async function byReplacing(site: Site, go: string): Promise<void> {
-  const cluster = await startGo(site, go);
+  const cluster = await startGo(site, go, `--quota-backend-bytes ${QUOTA_BYTES}`);
   const [old, ...others] = cluster.members;
   const added = await cluster.machine(11);
-  const isReplaced = (output: string): Promise<void> => {
+  const isReplaced = async (output: string): Promise<void> => {
     cluster.members = [...others, added];
-    return cluster.checkHashes(output, 4);
+    await cluster.checkHashes(output, 4);
+    strictEqual((await cluster.client(added).maintenance.status()).dbSizeQuota, QUOTA_BYTES);
   };
   await added.follow(REPLACE, isReplaced, {
     '<id of new1>': () => cluster.id(added),
