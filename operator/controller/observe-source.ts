@@ -16,8 +16,9 @@ import { MEMBER_LIST_DEADLINE_MS, STATUS_DEADLINE_MS } from './limits.ts';
 import { sourceLoginOf } from './observe-auth.ts';
 import type { MemberPort } from './ports.ts';
 
-/** Endpoints are named by their URL. */
-function sourceEndpoints(cluster: EtcdCluster): readonly MemberEndpoint[] {
+/** Endpoints are named by their URL. There are none outside a takeover. */
+export function sourceEndpoints(cluster: EtcdCluster): readonly MemberEndpoint[] {
+  if (!isTakingOver(cluster)) return [];
   const login = sourceLoginOf(cluster);
   return login.urls.map((url) => ({ name: url, url, ...login.source, login }));
 }

@@ -94,6 +94,10 @@ export interface MemberPort {
     action: MemberAction,
     signal: AbortSignal,
   ): Promise<string | undefined>;
+  /** Closes the cluster's connections to all other URLs. */
+  keepOnly(key: ClusterKey, urls: readonly string[]): void;
+  /** Drops the connections and the token of a deleted cluster. */
+  forget(key: ClusterKey): void;
 }
 
 /** Time, so that tests can step it. */

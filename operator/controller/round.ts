@@ -31,7 +31,7 @@ import { observeArchive } from './observe-archive.ts';
 import { loginOf, observeAuth } from './observe-auth.ts';
 import { observeCompaction } from './observe-compaction.ts';
 import { observeJoinObstacle } from './observe-joining.ts';
-import { answeringSource, observeSource } from './observe-source.ts';
+import { answeringSource, observeSource, sourceEndpoints } from './observe-source.ts';
 import { observeRestored } from './restored.ts';
 import type { RollSlots } from './roll-slots.ts';
 import { seedIdOf } from './seed-id.ts';
@@ -64,6 +64,7 @@ export async function runRound(
   if (cached === undefined) {
     journal.forget(key);
     slots.forget(key);
+    ports.member.forget(key);
     return { kind: 'gone' };
   }
   const deadline = ports.clock.deadline(KUBE_READ_DEADLINE_MS);
@@ -76,8 +77,11 @@ export async function runRound(
   const { cluster } = objects;
   const { uid = '' } = cluster.metadata;
   const before = journal.read(key, uid);
+  const own = endpointsOf(objects);
+  const urls = [...own, ...sourceEndpoints(cluster)].map(({ url }) => url);
+  ports.member.keepOnly(key, urls);
   const members = await signals.awaitMembers(observeMembers(ports, objects, signals.stopping));
-  const [first] = endpointsOf(objects);
+  const [first] = own;
   const seen = {
     ...members,
     ...(await signals.awaitMembers(observeRestored(ports, { objects, first }, signals.stopping))),
@@ -86,7 +90,7 @@ export async function runRound(
   // Requests canceled by the shutdown must not count as unresponsive members.
   if (signals.stopping.aborted) return { kind: 'stopped', acts: 0 };
   const result = slots.plan(key, observed, ports.clock.nowMs());
-  const endpoints = [...endpointsOf(objects), ...answeringSource(observed)];
+  const endpoints = [...own, ...answeringSource(observed)];
   const work = { cluster, endpoints, actions: result.actions, outcomes: before, signals };
   const { acts, outcomes, failure } = await execute(ports, work);
   journal.write(key, uid, outcomes);

@@ -66,8 +66,10 @@ export const EVENT_MESSAGE_LENGTH_MAX = 1024;
  * Secret is looked up in every round.
  */
 export const SECRET_AGE_MS = 60_000;
-/** Six Secrets for each of hundreds of clusters. Beyond it the oldest entry is evicted. */
+/** Six Secrets for each of hundreds of clusters. Beyond it, unused entries are evicted. */
 export const SECRETS_KNOWN_MAX = 4_096;
+/** A Secret in use is read again sooner: every minute for a cluster, every five for a user. */
+export const SECRET_UNUSED_MS = 600_000;
 
 /** Random bytes of a generated password: the size of an AES-256 key. */
 export const PASSWORD_BYTES = 32;

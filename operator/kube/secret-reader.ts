@@ -2,7 +2,7 @@
 // decoder.
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
-import { SECRET_AGE_MS, SECRETS_KNOWN_MAX } from './limits.ts';
+import { SECRET_AGE_MS, SECRET_UNUSED_MS, SECRETS_KNOWN_MAX } from './limits.ts';
 import { errorText } from './log.ts';
 import { keyOf } from './object-cache.ts';
 import type { Place } from './resource.ts';
@@ -82,9 +82,16 @@ export class SecretReader<Content> {
     const content = decode(raw, this.known(key));
     this.#known.delete(key);
     this.#known.set(key, { readAtMs: Date.now(), content });
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > SECRETS_KNOWN_MAX && oldest !== undefined) this.#known.delete(oldest);
+    if (this.#known.size > SECRETS_KNOWN_MAX) this.#evictUnused();
     return content;
+  }
+
+  /** A Secret in use must stay, since calls to members take their certificates from here. */
+  #evictUnused(): void {
+    const [oldest] = this.#known;
+    if (oldest === undefined) return;
+    const [key, { readAtMs }] = oldest;
+    if (Math.abs(Date.now() - readAtMs) >= SECRET_UNUSED_MS) this.#known.delete(key);
   }
 }
 

@@ -24,7 +24,7 @@ import {
   type Way,
 } from './cluster-tokens.ts';
 import { codeOf } from './error-code.ts';
-import { CLIENTS_KEPT, USERS_AGE_MS } from './limits.ts';
+import { USERS_AGE_MS } from './limits.ts';
 import { ignoreUnimplemented, observeTenancy } from './tenancy.ts';
 
 /** Indexed by etcd's permission type. */
@@ -58,7 +58,7 @@ interface Known {
 
 export class ClusterUsers {
   readonly #passwordOf: PasswordSource;
-  /** By cluster, in the order of last use. */
+  /** By the `cluster` of a login. */
   readonly #known: Map<string, Known>;
 
   constructor(passwordOf: PasswordSource) {
@@ -69,6 +69,12 @@ export class ClusterUsers {
   /** For calls to any member of the cluster. */
   tokensOf(login: MemberLogin, tls: TlsOptions | undefined): ClusterTokens {
     return this.#know({ login, tls }).tokens;
+  }
+
+  /** For a deleted cluster, by its "namespace/name". */
+  forget(cluster: string): void {
+    this.#known.delete(cluster);
+    this.#known.delete(`${cluster}/source`);
   }
 
   async observe(
@@ -128,10 +134,7 @@ export class ClusterUsers {
     const { cluster } = way.login;
     const known = this.#known.get(cluster) ?? { tokens: new ClusterTokens(way, this.#passwordOf) };
     known.tokens.way = way;
-    this.#known.delete(cluster);
     this.#known.set(cluster, known);
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > CLIENTS_KEPT && oldest !== undefined) this.#known.delete(oldest);
     return known;
   }
 

@@ -17,6 +17,7 @@ import type { LoadedCertificates } from '../model/loaded.ts';
 import type {
   Alarm,
   ArchiveFigures,
+  ClusterKey,
   DiskReport,
   MemberAnswer,
   MemberEndpoint,
@@ -90,7 +91,7 @@ export class EtcdMembers {
     const client = this.#clients.get(endpoint);
     const diskReport = readDisk(client, endpoint.url, signal);
     const reply = await client.maintenance.status({ signal }).catch((error: unknown) => {
-      this.#clients.forget(endpoint.url, client);
+      this.#clients.forget(endpoint, client);
       throw error;
     });
     const { memberId = 0n, clusterId = 0n } = reply.header ?? {};
@@ -238,6 +239,15 @@ export class EtcdMembers {
       if (codeOf(error) === 'learnerNotReady') return 'the learner has not caught up yet';
     }
     return undefined;
+  }
+
+  keepOnly({ namespace, name }: ClusterKey, urls: readonly string[]): void {
+    this.#clients.keepOnly(`${namespace}/${name}`, urls);
+  }
+
+  forget(key: ClusterKey): void {
+    this.keepOnly(key, []);
+    this.#users.forget(`${key.namespace}/${key.name}`);
   }
 
   close(): void {

@@ -1,11 +1,5 @@
 // Timeouts and limits for calls to members, each with its reason.
 
-/**
- * Open clients: nine members each for a hundred clusters, plus some replaced ones. The least
- * recently used is closed.
- */
-export const CLIENTS_KEPT = 1024;
-
 /** Detects an unreachable member before the round's deadline expires. */
 export const DIAL_TIMEOUT_MS = 1_500;
 

@@ -1,10 +1,11 @@
 // Keeps one client per member across rounds, since a new connection costs more than a request.
+// A client lives for as long as its member does, so their number needs no limit of its own.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { TokenSource } from '../../client/token.ts';
 import type { MemberEndpoint } from '../model/observed.ts';
 import type { ClusterUsers } from './cluster-users.ts';
-import { CLIENTS_KEPT, DIAL_TIMEOUT_MS } from './limits.ts';
+import { DIAL_TIMEOUT_MS } from './limits.ts';
 
 /** Looks up TLS material by Secret name. Returns a new object when the Secret has changed. */
 export type MaterialSource = (secret: string) => TlsOptions | undefined;
@@ -16,58 +17,70 @@ interface Kept {
 }
 
 export class MemberClients {
-  /** In the order of last use. */
-  readonly #clients: Map<string, Kept>;
+  /** By the cluster's "namespace/name", and then by URL. */
+  readonly #clusters: Map<string, Map<string, Kept>>;
   readonly #materialOf: MaterialSource;
   readonly #users: ClusterUsers;
 
   constructor(materialOf: MaterialSource, users: ClusterUsers) {
     this.#materialOf = materialOf;
     this.#users = users;
-    this.#clients = new Map();
+    this.#clusters = new Map();
   }
 
-  get({ url, secret, login }: MemberEndpoint): EtcdClient {
+  get(endpoint: MemberEndpoint): EtcdClient {
+    const { url, secret, login } = endpoint;
     const tls = secret === undefined ? undefined : this.#materialOf(secret);
     const forLogin =
       login?.source === undefined ? tls : this.#materialOf(login.source.secret ?? '');
     const tokens = login === undefined ? undefined : this.#users.tokensOf(login, forLogin);
-    // Close any client with the other scheme, which a member stops accepting only once it is
-    // unused.
-    this.forget(url.startsWith('https:') ? `http${url.slice(5)}` : `https${url.slice(4)}`);
-    let known = this.#clients.get(url);
-    this.#clients.delete(url);
-    if (known !== undefined && (known.tls !== tls || known.tokens !== tokens)) {
-      // The certificate was renewed, or the token source has changed.
-      known.client.close();
-      known = undefined;
-    }
-    const client =
-      known?.client ??
-      new EtcdClient({
-        endpoints: [url],
-        dialTimeoutMs: DIAL_TIMEOUT_MS,
-        ...(tls === undefined ? {} : { tls }),
-        ...(tokens === undefined ? {} : { credentials: { source: tokens } }),
-      });
-    this.#clients.set(url, { client, tls, tokens });
-    const [oldest] = this.#clients.keys();
-    if (this.#clients.size > CLIENTS_KEPT && oldest !== undefined) this.forget(oldest);
+    const clients = this.#clusters.get(clusterOf(endpoint)) ?? new Map<string, Kept>();
+    const known = clients.get(url);
+    if (known !== undefined && known.tls === tls && known.tokens === tokens) return known.client;
+    // The certificate was renewed, or the token source has changed.
+    known?.client.close();
+    // A member stops accepting the other scheme only once it is unused.
+    const other = url.startsWith('https:') ? `http${url.slice(5)}` : `https${url.slice(4)}`;
+    clients.get(other)?.client.close();
+    clients.delete(other);
+    const client = new EtcdClient({
+      endpoints: [url],
+      dialTimeoutMs: DIAL_TIMEOUT_MS,
+      ...(tls === undefined ? {} : { tls }),
+      ...(tokens === undefined ? {} : { credentials: { source: tokens } }),
+    });
+    this.#clusters.set(clusterOf(endpoint), clients.set(url, { client, tls, tokens }));
     return client;
   }
 
   /**
-   * Closes the client of a removed or unresponsive member, so that the next one resolves its name
+   * Closes the client of an unresponsive member, so that the next one resolves its name
    * again. A recreated Pod has a new address, which the transport would notice only after half a
    * minute.
    */
-  forget(url: string, client: EtcdClient | undefined = this.#clients.get(url)?.client): void {
-    client?.close();
-    if (this.#clients.get(url)?.client === client) this.#clients.delete(url);
+  forget(endpoint: MemberEndpoint, client: EtcdClient): void {
+    client.close();
+    const clients = this.#clusters.get(clusterOf(endpoint));
+    if (clients?.get(endpoint.url)?.client === client) clients.delete(endpoint.url);
+  }
+
+  /** Closes the cluster's other clients. Those of removed members would keep dialing. */
+  keepOnly(cluster: string, urls: readonly string[]): void {
+    const clients = this.#clusters.get(cluster) ?? new Map<string, Kept>();
+    for (const [url, { client }] of clients) {
+      if (urls.includes(url)) continue;
+      client.close();
+      clients.delete(url);
+    }
+    if (clients.size === 0) this.#clusters.delete(cluster);
   }
 
   close(): void {
-    for (const { client } of this.#clients.values()) client.close();
-    this.#clients.clear();
+    for (const cluster of this.#clusters.keys()) this.keepOnly(cluster, []);
   }
+}
+
+/** The source of a takeover belongs to the cluster that takes it over. */
+function clusterOf({ login }: MemberEndpoint): string {
+  return login?.cluster.split('/', 2).join('/') ?? '';
 }
