@@ -179,7 +179,7 @@ function tooLate(connections: readonly Connection[], options: PickOptions): Clie
   return deadlineExceeded(undefined, dialFailuresOf(connections));
 }
 
-function notConnected(connections: readonly Connection[]): ClientError {
+export function notConnected(connections: readonly Connection[]): ClientError {
   const dialFailures = dialFailuresOf(connections);
   const names = connections.map(({ endpoint }) => endpoint.text).join(', ');
   const message = `no connection to any of ${names}`;

@@ -92,3 +92,8 @@ export const PROGRESS_INTERVAL_MS = 10_000;
 
 /** Repeating tasks share one wake-up at this interval, which is Raft's default tick. */
 export const SHARED_TICK_MS = 100;
+
+/** Most answers arrive within the first tick of a timer that counts attended time. */
+export const ATTENDING_TICK_MS = 25;
+/** The most that a tick counts for. A second then has 25 turns, enough to connect with TLS. */
+export const ATTENDING_TICK_MS_MAX = 40;

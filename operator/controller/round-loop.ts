@@ -2,6 +2,7 @@
 // and schedules the next ones. A failed round backs off, and a successful round returns its requeue
 // delay.
 
+import { afterAttending } from '../../lib/base/attending.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { ClusterKey } from '../model/observed.ts';
 import type { RoundSignals } from './execution.ts';
@@ -129,7 +130,8 @@ export class RoundLoop {
   }
 
   #awaitMembers<T>(key: string, asked: Promise<T>): Promise<T> {
-    const cancel = this.#options.clock.after(SLOW_MEMBERS_MS, () => {
+    // If the operator's own delay counted, each late round would admit another and slow them all.
+    const cancel = afterAttending(this.#options.clock, SLOW_MEMBERS_MS, () => {
       this.#aside.add(key);
       this.#fill();
     });

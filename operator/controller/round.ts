@@ -19,6 +19,7 @@ import type {
 } from '../model/observed.ts';
 import type { Plan } from '../reconcile/plan.ts';
 import { unobservedStatus } from '../reconcile/status/waits.ts';
+import { type Within, withDeadlines } from './deadlines.ts';
 import { execute, type RoundPorts, type RoundSignals } from './execution.ts';
 import type { Journal } from './journal.ts';
 import {
@@ -67,9 +68,9 @@ export async function runRound(
     ports.member.forget(key);
     return { kind: 'gone' };
   }
-  const deadline = ports.clock.deadline(KUBE_READ_DEADLINE_MS);
-  const searching = anySignal([signals.stopping, deadline]);
-  const objects = await ports.kube.complete(cached, searching).catch(async (cause: unknown) => {
+  const objects = await withDeadlines(ports.clock, signals.stopping, (within) =>
+    ports.kube.complete(cached, within(KUBE_READ_DEADLINE_MS)),
+  ).catch(async (cause: unknown) => {
     if (!signals.stopping.aborted) await reportUnread(ports, cached.cluster, cause, signals.ending);
     throw cause;
   });
@@ -80,7 +81,11 @@ export async function runRound(
   const own = endpointsOf(objects);
   const urls = [...own, ...sourceEndpoints(cluster)].map(({ url }) => url);
   ports.member.keepOnly(key, urls);
-  const members = await signals.awaitMembers(observeMembers(ports, objects, signals.stopping));
+  const members = await signals.awaitMembers(
+    withDeadlines(ports.clock, signals.stopping, (within) =>
+      observeMembers(ports, objects, within),
+    ),
+  );
   const [first] = own;
   const seen = {
     ...members,
@@ -126,10 +131,9 @@ async function reportUnread(
 async function observeMembers(
   ports: RoundPorts,
   objects: ObservedObjects,
-  stopping: AbortSignal,
+  within: Within,
 ): Promise<Omit<Observed, 'outcomes'>> {
-  const { clock, member } = ports;
-  const within = (delayMs: number): AbortSignal => anySignal([stopping, clock.deadline(delayMs)]);
+  const { member } = ports;
   const endpoints = endpointsOf(objects);
   const clusterId = objects.cluster.status?.clusterID;
   const [source, loaded, memberList, ...answers] = await Promise.all([
@@ -191,7 +195,7 @@ interface Silence {
 async function askFurther(
   { member }: RoundPorts,
   { objects, endpoint, cause }: Silence,
-  within: (delayMs: number) => AbortSignal,
+  within: Within,
 ): Promise<StatusResult> {
   const failed = failedStatus(cause);
   const pod = objects.pods.find(({ metadata }) => metadata.name === endpoint.name);

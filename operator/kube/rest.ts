@@ -4,7 +4,9 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
+import { afterAttending } from '../../lib/base/attending.ts';
 import { anySignal } from '../../lib/process/any-signal.ts';
+import { SYSTEM_TIMERS } from '../../lib/process/system-timers.ts';
 import type { Connection } from './connection.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
 import { ANSWER_BYTES_MAX, REQUEST_TIMEOUT_MS, WRITE_TIMEOUT_MS } from './limits.ts';
@@ -36,7 +38,10 @@ export class Rest {
   async request(request: RestRequest): Promise<unknown> {
     const usualMs = request.method === 'GET' ? REQUEST_TIMEOUT_MS : WRITE_TIMEOUT_MS;
     const timeoutMs = request.timeoutMs ?? usualMs;
-    const deadline = AbortSignal.timeout(timeoutMs);
+    const late = new AbortController();
+    const deadline = late.signal;
+    // Own delays do not count: a Secret that is not read leaves the members out of reach.
+    const cancel = afterAttending(SYSTEM_TIMERS, timeoutMs, () => late.abort());
     const signal = request.signal === undefined ? deadline : anySignal([request.signal, deadline]);
     try {
       const answer = await this.#send(request, signal);
@@ -49,6 +54,8 @@ export class Rest {
       if (error instanceof KubeError) throw error;
       const why = deadline.aborted ? `no answer within ${timeoutMs} ms` : causeOf(error, signal);
       throw new KubeError(`${nameOf(request)}: ${why}`, { cause: error });
+    } finally {
+      cancel();
     }
   }
 

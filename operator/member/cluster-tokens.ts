@@ -8,6 +8,7 @@ import { ROOT } from '../api/auth.ts';
 import type { MemberLogin } from '../model/observed.ts';
 import { codeOf } from './error-code.ts';
 import { DIAL_TIMEOUT_MS, LOGIN_TIMEOUT_MS } from './limits.ts';
+import { connected } from './own-delay.ts';
 
 export interface Password {
   readonly user: string;
@@ -99,6 +100,7 @@ export class ClusterTokens implements TokenSource {
 export async function logIn(way: Way, password: Password): Promise<string | undefined> {
   const client = clientOf(way, { credentials: password });
   try {
+    await connected(client);
     return await client.caller.tokens?.token();
   } finally {
     client.close();

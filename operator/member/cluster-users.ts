@@ -25,6 +25,7 @@ import {
 } from './cluster-tokens.ts';
 import { codeOf } from './error-code.ts';
 import { USERS_AGE_MS } from './limits.ts';
+import { connected } from './own-delay.ts';
 import { ignoreUnimplemented, observeTenancy } from './tenancy.ts';
 
 /** Indexed by etcd's permission type. */
@@ -141,7 +142,7 @@ export class ClusterUsers {
   async #with<T>(way: Way, use: (client: EtcdClient) => Promise<T>): Promise<T> {
     const client = clientOf(way, { credentials: { source: this.#know(way).tokens } });
     try {
-      return await use(client);
+      return await use(await connected(client));
     } finally {
       client.close();
     }
@@ -257,6 +258,7 @@ export function wayOf(
 async function isAuthEnabled(way: Way, signal: AbortSignal): Promise<boolean> {
   const client = clientOf(way, {});
   try {
+    await connected(client, signal);
     return (await client.auth.status({ signal })).enabled;
   } catch (error) {
     // The last is for a client certificate whose common name is no user.

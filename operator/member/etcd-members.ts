@@ -9,6 +9,7 @@
 import { once } from 'node:events';
 import type { EtcdClient } from '../../client/client.ts';
 import { memberAddress } from '../../client/member-address.ts';
+import type { CallOptions } from '../../client/method.ts';
 import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
 import { anySignal } from '../../lib/process/any-signal.ts';
 import type { MemberAct } from '../model/action.ts';
@@ -32,11 +33,12 @@ import { ClusterUsers, wayOf } from './cluster-users.ts';
 import { isCompacted } from './compaction.ts';
 import { compareData } from './compare-data.ts';
 import { codeOf } from './error-code.ts';
-import { LEADER_SEARCH_MS } from './limits.ts';
+import { LEADER_SEARCH_MS, QUERY_TIMEOUT_MS } from './limits.ts';
 import { readLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
 import { isolateLookups } from './name-lookups.ts';
+import { connected } from './own-delay.ts';
 import { readRestoreProgress } from './restore-progress.ts';
 import { readSilentReport } from './silent-report.ts';
 import { tryAccess } from './try-access.ts';
@@ -89,13 +91,14 @@ export class EtcdMembers {
 
   async status(endpoint: MemberEndpoint, signal: AbortSignal): Promise<MemberAnswer> {
     const client = this.#clients.get(endpoint);
-    const diskReport = readDisk(client, endpoint.url, signal);
-    const reply = await client.maintenance.status({ signal }).catch((error: unknown) => {
-      this.#clients.forget(endpoint, client);
-      throw error;
-    });
+    const options = queryOptions(signal);
+    const [reply, disk] = await connected(client, signal)
+      .then(() => Promise.all([client.maintenance.status(options), readDisk(client, endpoint.url, options)]))
+      .catch((error: unknown) => {
+        this.#clients.forget(endpoint, client);
+        throw error;
+      });
     const { memberId = 0n, clusterId = 0n } = reply.header ?? {};
-    const disk = await diskReport;
     return {
       kind: 'answered',
       memberId: hex(memberId),
@@ -122,8 +125,9 @@ export class EtcdMembers {
   /** Rejects unless a new connection works: name lookup, route and certificates. */
   async connectAnew(endpoint: MemberEndpoint, signal: AbortSignal): Promise<void> {
     const clients = new MemberClients(this.#materialOf, this.#users);
-    const { maintenance } = clients.get(endpoint);
-    await maintenance.status({ signal }).finally(() => clients.close());
+    await connected(clients.get(endpoint), signal)
+      .then(({ maintenance }) => maintenance.status(queryOptions(signal)))
+      .finally(() => clients.close());
   }
 
   silentReport({ url }: MemberEndpoint, signal: AbortSignal): Promise<SilentReport> {
@@ -140,7 +144,8 @@ export class EtcdMembers {
     signal: AbortSignal,
   ): Promise<MemberList> {
     const asked = endpoints.map(async (endpoint): Promise<MemberList> => {
-      const { header, members } = await this.#clients.get(endpoint).cluster.memberList({ signal });
+      const { cluster } = await connected(this.#clients.get(endpoint), signal);
+      const { header, members } = await cluster.memberList(queryOptions(signal));
       const entries = members.map(({ id, name, peerUrls, isLearner }) => {
         // Normalize the URLs, since later code compares them as strings.
         return { id: hex(id), name, peerUrls: peerUrls.map(memberAddress), isLearner };
@@ -166,7 +171,7 @@ export class EtcdMembers {
     signal: AbortSignal,
   ): Promise<readonly Alarm[]> {
     const asked = endpoints.map((endpoint) =>
-      this.#clients.get(endpoint).maintenance.alarms({ signal }),
+      this.#clients.get(endpoint).maintenance.alarms(queryOptions(signal)),
     );
     const { alarms } = await firstOf(asked);
     const raised: Alarm[] = [];
@@ -317,17 +322,21 @@ export class EtcdMembers {
   }
 }
 
+function queryOptions(signal: AbortSignal): CallOptions {
+  return { signal, timeoutMs: QUERY_TIMEOUT_MS };
+}
+
 async function readDisk(
   client: EtcdClient,
   url: string,
-  signal: AbortSignal,
+  options: CallOptions,
 ): Promise<DiskReport | undefined> {
   try {
     const {
       stalledMs,
       lastScrubMs: _,
       ...report
-    } = await client.maintenance.diskStatus(url, { signal });
+    } = await client.maintenance.diskStatus(url, options);
     return { ...report, isStalled: stalledMs > 0 };
   } catch {
     // Go etcd and earlier releases lack the method. The status call reports any other failure.

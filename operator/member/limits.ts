@@ -39,3 +39,6 @@ export const SYSTEM_LOOKUP_PATIENCE_MS = 250;
 /** The timeout of a DNS query. With one retry, a lookup fails after about three seconds. */
 export const DNS_QUERY_TIMEOUT_MS = 1000;
 export const DNS_QUERY_TRIES = 2;
+
+/** The caller's signal ends a query far sooner. This ends one whose answer nobody awaits any more. */
+export const QUERY_TIMEOUT_MS = 60_000;

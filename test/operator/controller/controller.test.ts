@@ -36,6 +36,10 @@ class Bench {
   statusWriteMs: number;
   /** What admission webhooks add to any other write. */
   admissionMs = 0;
+  /** The URLs to which connections may stay open; undefined once the cluster is forgotten. */
+  connected: readonly string[] | undefined = [];
+  /** The turns of the event loop that a member's answer takes. */
+  answerTurns = 0;
 
   constructor(replicas: number) {
     this.world = new World({ replicas, version: '3.7.0' }, new Prng(1));
@@ -105,7 +109,16 @@ class Bench {
     return {
       status: async ({ name }, signal) => {
         if (silent.has(name)) await never(signal);
+        for (let turn = 0; turn < this.answerTurns; turn++) {
+          await Promise.race([never(signal), this.#after(1)]);
+        }
         return world.observe(0)?.statuses.get(name) ?? { kind: 'failed', message: 'no such Pod' };
+      },
+      keepOnly: (_key, urls) => {
+        this.connected = urls;
+      },
+      forget: () => {
+        this.connected = undefined;
       },
       hashKv: () => Promise.resolve(0),
       memberList: async () => world.observe(0)?.memberList ?? { kind: 'unknown', message: '' },
@@ -164,6 +177,7 @@ it('ends the acts at a record that cannot be written, tells the status, and back
   bench.controller.enqueue(KEY);
   while (bench.world.api.claims.size === 0) await bench.pass(1);
   bench.broken.add('patchMember');
+  bench.results.length = 0;
   await bench.pass(10);
   expect(bench.world.api.claims.size).toBe(1);
   expect(bench.world.api.pods.size).toBe(0);
@@ -235,6 +249,52 @@ it('does not wait for a member that never answers', async () => {
   bench.silent.add(name);
   await bench.pass(25);
   expect(readiness(bench)).toBe('MembersNotReady');
+});
+
+it('blames no member for its own delays, and still finds one that never answers', async () => {
+  const bench = new Bench(3);
+  bench.controller.enqueue(KEY);
+  await bench.pass(60);
+  const { writes } = bench.world.api;
+  const slowly = async (rounds: number): Promise<void> => {
+    const wanted = bench.results.length + rounds;
+    while (bench.results.length < wanted) await bench.clock.turnAfter(1000);
+  };
+  bench.answerTurns = 8;
+  await slowly(3);
+  expect(bench.world.api.writes).toBe(writes);
+  const [name = ''] = bench.world.api.members.keys();
+  bench.silent.add(name);
+  await slowly(2);
+  const unhealthy = bench.world.api.cluster?.status?.members?.filter(({ healthy }) => !healthy);
+  expect(unhealthy?.map((member) => member.name)).toEqual([name]);
+});
+
+it('admits no more rounds because its own are late', async () => {
+  const clock = new StepClock(0);
+  const log = { info: () => undefined, error: () => undefined };
+  const loop = new RoundLoop({ clock, log, random: () => 0, concurrency: 2 }, (_key, signals) =>
+    signals.awaitMembers(new Promise<never>(() => {})),
+  );
+  for (const name of 'abcdef') loop.enqueue({ namespace: 'db', name });
+  for (let turn = 0; turn < 3; turn++) await clock.turnAfter(1000);
+  expect(loop.queue.activeCount).toBe(2);
+  await clock.pass(100);
+  expect(loop.queue.activeCount).toBe(4);
+});
+
+it('keeps connections to the present members only, and to none of a deleted cluster', async () => {
+  const bench = new Bench(3);
+  bench.controller.enqueue(KEY);
+  await bench.pass(60);
+  expect(bench.connected).toHaveLength(3);
+  bench.world.api.editSpec((spec) => ({ ...spec, replicas: 1 }));
+  await bench.pass(90);
+  const [name] = bench.world.api.members.keys();
+  expect(bench.connected).toEqual([`http://${name}.main-peers.db.svc:2379`]);
+  bench.world.api.cluster = undefined;
+  await bench.pass(15);
+  expect(bench.connected).toBeUndefined();
 });
 
 it('waits for an API server that takes 5 s to write a status', async () => {

@@ -31,6 +31,16 @@ export class StepClock implements ControllerClock {
     return controller.signal;
   }
 
+  /** One turn of an event loop that did not run for `lateMs`: only timers set before it fire. */
+  async turnAfter(lateMs: number): Promise<void> {
+    this.#nowMs += lateMs;
+    const due = [...this.#timers].filter(({ dueMs }) => dueMs <= this.#nowMs);
+    for (const timer of due.sort((a, b) => a.dueMs - b.dueMs)) {
+      if (this.#timers.delete(timer)) timer.call();
+      await settled();
+    }
+  }
+
   /** Moves on, timer by timer, and lets promises settle between them. */
   async pass(stepMs: number): Promise<void> {
     const endMs = this.#nowMs + stepMs;
