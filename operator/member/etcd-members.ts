@@ -2,9 +2,9 @@
 // any etcd.
 //
 // Cluster queries are sent to all members concurrently and the first good response wins, so a hung
-// member causes no delay. Changes are sent to one member, preferably the leader. They are not
-// retried, since the response may be lost after the change took effect. The next round observes the
-// result.
+// member causes no delay. Only the member list, which every round needs, is first asked of one.
+// Changes are sent to one member, preferably the leader. They are not retried, since the response
+// may be lost after the change took effect. The next round observes the result.
 
 import { once } from 'node:events';
 import type { EtcdClient } from '../../client/client.ts';
@@ -33,12 +33,12 @@ import { ClusterUsers, wayOf } from './cluster-users.ts';
 import { isCompacted } from './compaction.ts';
 import { compareData } from './compare-data.ts';
 import { codeOf } from './error-code.ts';
-import { LEADER_SEARCH_MS, QUERY_TIMEOUT_MS } from './limits.ts';
+import { FIRST_LIST_PATIENCE_MS, LEADER_SEARCH_MS, QUERY_TIMEOUT_MS } from './limits.ts';
 import { readLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
 import { isolateLookups } from './name-lookups.ts';
-import { connected } from './own-delay.ts';
+import { connected, succeedsWithin } from './own-delay.ts';
 import { readRestoreProgress } from './restore-progress.ts';
 import { readSilentReport } from './silent-report.ts';
 import { tryAccess } from './try-access.ts';
@@ -93,7 +93,9 @@ export class EtcdMembers {
     const client = this.#clients.get(endpoint);
     const options = queryOptions(signal);
     const [reply, disk] = await connected(client, signal)
-      .then(() => Promise.all([client.maintenance.status(options), readDisk(client, endpoint.url, options)]))
+      .then(() =>
+        Promise.all([client.maintenance.status(options), readDisk(client, endpoint.url, options)]),
+      )
       .catch((error: unknown) => {
         this.#clients.forget(endpoint, client);
         throw error;
@@ -143,7 +145,7 @@ export class EtcdMembers {
     clusterId: string | undefined,
     signal: AbortSignal,
   ): Promise<MemberList> {
-    const asked = endpoints.map(async (endpoint): Promise<MemberList> => {
+    const ask = async (endpoint: MemberEndpoint): Promise<MemberList> => {
       const { cluster } = await connected(this.#clients.get(endpoint), signal);
       const { header, members } = await cluster.memberList(queryOptions(signal));
       const entries = members.map(({ id, name, peerUrls, isLearner }) => {
@@ -151,13 +153,17 @@ export class EtcdMembers {
         return { id: hex(id), name, peerUrls: peerUrls.map(memberAddress), isLearner };
       });
       return { kind: 'known', clusterId: hex(header?.clusterId ?? 0n), entries };
-    });
-    const ours = asked.map(async (answer) => {
+    };
+    const ours = async (answer: Promise<MemberList>): Promise<MemberList> => {
       const list = await answer;
       if (clusterId === undefined || list.clusterId === clusterId) return list;
       throw new Error(`a member of cluster ${list.clusterId}`);
-    });
-    return await firstOf(ours).catch(() => firstOf(asked));
+    };
+    const asked = endpoints.slice(0, 1).map(ask);
+    const first = firstOf(asked.map(ours));
+    if (await succeedsWithin(FIRST_LIST_PATIENCE_MS, first)) return await first;
+    asked.push(...endpoints.slice(1).map(ask));
+    return await firstOf(asked.map(ours)).catch(() => firstOf(asked));
   }
 
   async hashKv(endpoint: MemberEndpoint, revision: number, signal: AbortSignal): Promise<number> {

@@ -40,5 +40,8 @@ export const SYSTEM_LOOKUP_PATIENCE_MS = 250;
 export const DNS_QUERY_TIMEOUT_MS = 1000;
 export const DNS_QUERY_TRIES = 2;
 
-/** The caller's signal ends a query far sooner. This ends one whose answer nobody awaits any more. */
+/** The caller's signal ends a query far sooner. This ends one that nobody awaits any more. */
 export const QUERY_TIMEOUT_MS = 60_000;
+
+/** A healthy member lists the members sooner, so the others are rarely asked too. */
+export const FIRST_LIST_PATIENCE_MS = 100;

@@ -2,10 +2,13 @@
 // where there is none. A failure means an operator that decides on wrong facts, or waits for a dead
 // member.
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import type { MemberPort } from '../../../operator/controller/ports.ts';
 import { EtcdMembers } from '../../../operator/member/etcd-members.ts';
+import { DIAL_TIMEOUT_MS } from '../../../operator/member/limits.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 
 const DEAD = { name: 'dead', url: 'http://127.0.0.1:1' };
@@ -71,6 +74,34 @@ describe('members', () => {
     expect(other.clusterId).toBe(status.clusterId);
     await expect(members.memberList([DEAD], undefined, soon())).rejects.toThrow();
     await expect(members.memberList([], undefined, soon())).rejects.toThrow('no member to ask');
+  });
+
+  it('are listed by another when the first hangs, and name that cause when all do', async () => {
+    const sockets: Socket[] = [];
+    const silent = createServer((socket) => sockets.push(socket)).listen(0, '127.0.0.1');
+    await once(silent, 'listening');
+    onTestFinished(() => {
+      silent.close();
+      for (const socket of sockets) socket.destroy();
+    });
+    const hung = {
+      name: 'hung',
+      url: `http://127.0.0.1:${(silent.address() as AddressInfo).port}`,
+    };
+    expect((await members.memberList([hung, alive], undefined, soon())).entries).toHaveLength(1);
+    // The status gives up first, and closes the client that the list waits for.
+    const status = members.status(hung, AbortSignal.timeout(50)).catch(() => undefined);
+    await expect(members.memberList([hung], undefined, soon())).rejects.toThrow(/i\/o timeout$/);
+    await status;
+  });
+
+  it('are reached although the process stands still for longer than a connection may take', async () => {
+    const fresh = new EtcdMembers();
+    onTestFinished(() => fresh.close());
+    const asked = [fresh.status(alive, soon()), fresh.memberList([alive], undefined, soon())];
+    await new Promise(setImmediate);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, DIAL_TIMEOUT_MS + 100);
+    expect(await Promise.all(asked)).toMatchObject([{ kind: 'answered' }, { kind: 'known' }]);
   });
 
   it('are added once and removed once, however often it is asked', async () => {
