@@ -12,13 +12,15 @@ import { RoundLoop } from '../controller/round-loop.ts';
 import { BackupObjects } from '../kube/backup-objects.ts';
 import { CertManager } from '../kube/cert-manager.ts';
 import { ClusterObjects } from '../kube/cluster-objects.ts';
-import { openConnection } from '../kube/connection.ts';
+import type { Connection } from '../kube/connection.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { KubeApi } from '../kube/kube-api.ts';
+import { defaultPaths } from '../kube/kubeconfig-paths.ts';
 import { LeaderElection } from '../kube/leader-election.ts';
 import type { Log } from '../kube/log.ts';
 import { LoginSecrets } from '../kube/login-secrets.ts';
 import { ObjectStore } from '../kube/object-store.ts';
+import { hasServiceAccount, podConnection } from '../kube/own-pod.ts';
 import { pause } from '../kube/pause.ts';
 import { Rest } from '../kube/rest.ts';
 import { TlsSecrets } from '../kube/tls-secrets.ts';
@@ -41,7 +43,7 @@ export async function runOperator(
   stop: AbortSignal,
 ): Promise<number> {
   const metrics = new OperatorMetrics();
-  const connection = openConnection(config.kubeconfig);
+  const connection = await connect(config.kubeconfig);
   const { host } = connection.server;
   const api = new KubeApi(new Rest(connection, (...seen) => metrics.countRequest(host, ...seen)));
   const secrets = new TlsSecrets(api);
@@ -124,6 +126,14 @@ export async function runOperator(
     for (const each of listening) each.close();
     connection.close();
   }
+}
+
+/** The library that reads kubeconfigs takes tens of megabytes, and a Pod usually has none. */
+async function connect(kubeconfig: string | undefined): Promise<Connection> {
+  const hasKubeconfig = kubeconfig !== undefined || defaultPaths().length > 0;
+  if (!hasKubeconfig && hasServiceAccount()) return podConnection();
+  const { openConnection } = await import('../kube/connection.ts');
+  return openConnection(kubeconfig);
 }
 
 function backupObjects({ caches }: ObjectStore): {

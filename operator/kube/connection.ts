@@ -4,16 +4,16 @@
 
 import { readFile } from 'node:fs/promises';
 import { Agent as HttpAgent, type RequestOptions as HttpOptions } from 'node:http';
-import { Agent, type RequestOptions } from 'node:https';
+import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
 import { must } from '../../lib/base/assert.ts';
 import { allowQuickHandshakes } from '../../lib/process/quick-handshake.ts';
 import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { type Json, textAt } from './decode.ts';
+import { keptAlive } from './kept-alive.ts';
 import { chooseTarget, type Target } from './kubeconfig.ts';
 import { readKubeconfigs } from './kubeconfig-files.ts';
-import { SOCKETS_MAX, TCP_KEEP_ALIVE_MS } from './limits.ts';
-import { hasServiceAccount, isForeignAuthority } from './own-pod.ts';
+import { hasServiceAccount, isForeignAuthority, podConnection } from './own-pod.ts';
 
 export interface Connection {
   readonly server: URL;
@@ -35,22 +35,26 @@ export interface ConfiguredConnection extends Connection {
 /** Throws if no configuration is found. Uses the current context by default. */
 export function openConnection(kubeconfig?: string, contextName?: string): ConfiguredConnection {
   const target = chooseTarget(readKubeconfigs(kubeconfig), contextName);
+  if (target === undefined) {
+    if (kubeconfig !== undefined || !hasServiceAccount()) {
+      throw new Error('no kubeconfig names a current context');
+    }
+    return { ...podConnection(), context: undefined, isToAnotherCluster: () => false };
+  }
   const config = new KubeConfig();
-  if (target !== undefined) config.loadFromString(libraryText(target));
-  else if (kubeconfig === undefined && hasServiceAccount()) config.loadFromCluster();
-  else throw new Error('no kubeconfig names a current context');
+  config.loadFromString(libraryText(target));
   const cluster = must(config.getCurrentCluster() ?? undefined, 'a context has its cluster');
   const server = new URL(cluster.server);
   const agent = keptAlive(server);
   return {
     server,
-    context: target?.context,
+    context: target.context,
     namespace: config.getContextObject(config.getCurrentContext())?.namespace,
     isToAnotherCluster: () => isForeignAuthority(cluster),
     requestOptions: async () => {
       const given: RequestOptions = { headers: {} };
       await config.applyToHTTPSOptions(given);
-      given.headers = { ...given.headers, ...(target && (await moreHeaders(target.user))) };
+      given.headers = { ...given.headers, ...(await moreHeaders(target.user)) };
       const options = server.protocol === 'https:' ? withSystemCas(given) : given;
       // The library creates an agent for each request. Use ours instead, unless a proxy is needed.
       if (cluster.proxyUrl === undefined) return { ...options, agent };
@@ -98,13 +102,4 @@ export function plainConnection(url: string): Connection {
     requestOptions: async () => options,
     close: () => agent.destroy(),
   };
-}
-
-function keptAlive(server: URL): Agent | HttpAgent {
-  const options = {
-    keepAlive: true,
-    keepAliveMsecs: TCP_KEEP_ALIVE_MS,
-    maxSockets: SOCKETS_MAX,
-  };
-  return server.protocol === 'http:' ? new HttpAgent(options) : new Agent(options);
 }

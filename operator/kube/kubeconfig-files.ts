@@ -2,12 +2,13 @@
 // of KUBECONFIG, or else ~/.kube/config. Only the first kind must exist.
 
 import { existsSync } from 'node:fs';
-import { delimiter, dirname, join, resolve, sep } from 'node:path';
+import { dirname, resolve, sep } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { readTextFile } from '../../lib/process/text-file.ts';
 import { isJson } from './decode.ts';
 import type { KubeconfigFile } from './kubeconfig.ts';
+import { defaultPaths } from './kubeconfig-paths.ts';
 import { parseKubeconfig } from './kubeconfig-yaml.ts';
 
 /** Throws if a file cannot be read, since the next one may lead to another cluster. */
@@ -20,14 +21,6 @@ export function readKubeconfigs(named: string | undefined): readonly KubeconfigF
       throw new Error(`error loading config file "${path}": ${messageOf(cause)}`, { cause });
     }
   });
-}
-
-function defaultPaths(): readonly string[] {
-  const { KUBECONFIG: list, HOME, USERPROFILE } = process.env;
-  if (list) return [...new Set(list.split(delimiter))].filter((path) => path !== '');
-  const homes = process.platform === 'win32' ? [HOME, USERPROFILE] : [HOME];
-  const paths = homes.flatMap((home) => (home ? join(home, '.kube', 'config') : []));
-  return paths.filter((path) => existsSync(path)).slice(0, 1);
 }
 
 function readKubeconfig(path: string): KubeconfigFile {
