@@ -73,6 +73,9 @@ const WAITING_PATHS: ReadonlySet<string> = new Set([
   '/v3electionpb.Election/Campaign',
 ]);
 
+/** Connections whose TLS options cannot change share their parsed form, which takes 30 KB. */
+const SHARED_CREDENTIALS: WeakMap<TlsOptions, ChannelCredentials> = new WeakMap();
+
 export class Connection {
   readonly endpoint: Endpoint;
   /** A call failed here, so other members are preferred until this time. */
@@ -398,6 +401,14 @@ function channelOptions(
 /** Throws if the certificate and the key do not match. */
 function credentialsOf(endpoint: Endpoint, tls: TlsOptions | undefined): ChannelCredentials {
   if (!isSecure(endpoint, tls !== undefined)) return ChannelCredentials.createInsecure();
+  const isFixed = Object.isFrozen(tls) && !Object.values(tls ?? {}).some(ArrayBuffer.isView);
+  if (tls === undefined || !isFixed) return secureCredentials(tls);
+  const shared = SHARED_CREDENTIALS.get(tls) ?? secureCredentials(tls);
+  SHARED_CREDENTIALS.set(tls, shared);
+  return shared;
+}
+
+function secureCredentials(tls: TlsOptions | undefined): ChannelCredentials {
   const verify: VerifyOptions = tls?.skipVerify === true ? { rejectUnauthorized: false } : {};
   const { ca, key, cert } = tls ?? {};
   // The transport reports a certificate without its key.

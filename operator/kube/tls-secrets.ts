@@ -202,7 +202,8 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
       ...(pemLists.length === 0 ? {} : { pemLists }),
       ...extrasIn(raw),
     },
-    material: { ca: authorities ?? '', cert: certificate ?? '', key: key ?? '' },
+    // Frozen, so that the clients of a cluster share one TLS context.
+    material: Object.freeze({ ca: authorities ?? '', cert: certificate ?? '', key: key ?? '' }),
     former,
   };
 }

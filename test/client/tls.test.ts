@@ -155,3 +155,20 @@ describe('etcdctl', () => {
     tool.remove();
   });
 });
+
+it('reads TLS options anew for each client, unless they cannot change', async () => {
+  const endpoint = `https://${server.endpoint}`;
+  const texts = Object.entries({ ...CA, ...OWN }).map(([key, path]) => [
+    key,
+    readFileSync(path, 'utf8'),
+  ]);
+  const tls = Object.fromEntries(texts);
+  const frozen = Object.freeze({ ...tls });
+  for (const each of [tls, frozen, frozen]) {
+    expect(await outcome(endpoint, each, PATIENT_MS)).toBe('answered');
+  }
+  tls.ca = tls.cert;
+  for (const each of [tls, Object.freeze({ ...tls })]) {
+    expect(await outcome(endpoint, each)).not.toBe('answered');
+  }
+});
