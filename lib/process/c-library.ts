@@ -7,6 +7,10 @@ import { constants } from 'node:os';
 /** From Linux' headers. */
 export const SOCK_CLOEXEC = 0o2000000;
 
+/** From glibc's malloc.h. */
+export const M_TRIM_THRESHOLD = -1;
+export const M_MMAP_THRESHOLD = -3;
+
 /** Each function returns a negative value on failure, and sets `errno`. */
 export interface CLibrary {
   socket(domain: number, type: number, protocol: number): number;

@@ -7,7 +7,7 @@ import {
   MEMORY_LIMIT_BYTES_MIN,
   type MemoryBudget,
 } from '../base/memory-budget.ts';
-import { cLibrary } from './c-library.ts';
+import { cLibrary, M_MMAP_THRESHOLD, M_TRIM_THRESHOLD } from './c-library.ts';
 import { returnFreedMemory } from './freed-memory.ts';
 import { collectIfDue, limitGarbage } from './garbage.ts';
 import {
@@ -18,10 +18,6 @@ import {
   TIGHT_MEMORY_FRACTION,
 } from './limits.ts';
 import { whileAwake } from './scheduler.ts';
-
-/** From glibc's malloc.h. */
-const M_TRIM_THRESHOLD = -1;
-const M_MMAP_THRESHOLD = -3;
 
 let kept: MemoryBudget | undefined;
 

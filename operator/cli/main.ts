@@ -3,6 +3,7 @@ import { writeError, writeOut } from '../../lib/process/output.ts';
 import { errorText } from '../kube/log.ts';
 import { parseFlags } from './flags.ts';
 import { openLog } from './logging.ts';
+import { tuneMemory } from './memory-tuning.ts';
 
 await main();
 
@@ -21,11 +22,11 @@ async function main(): Promise<void> {
       process.exit(1);
     });
   }
+  tuneMemory();
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stop.abort());
   try {
-    // Loaded late, so that --help and flag errors skip the second that the Kubernetes client takes
-    // to load.
+    // Loaded late, so that --help and flag errors do not wait for it.
     const { runOperator } = await import('./run-operator.ts');
     process.exit(await runOperator(outcome.config, log, stop.signal));
   } catch (error) {

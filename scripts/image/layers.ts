@@ -58,6 +58,15 @@ export const PROGRAMS: Readonly<Record<string, string>> = {
   'etcd-ts-healthcheck': 'scripts/image/healthcheck.js',
 };
 
+/**
+ * The size of the young generation. Under a container's usual limit V8 would give the operator
+ * 1 MiB, and spend a fifth of its time collecting that. Without a limit it would take far too much.
+ */
+const V8_FLAGS: Readonly<Record<string, string>> = {
+  etcd: SERVER_V8_FLAG,
+  'etcd-ts-operator': '--max-semi-space-size=8',
+};
+
 /** Folders of dist/ that run in the image. */
 const BUILT = [
   ...['lib', 'server', 'client', 'ctl', 'operator', 'console'],
@@ -247,11 +256,10 @@ export function missingPrograms(root: string): readonly string[] {
 }
 
 /**
- * A shebang allows one argument. The server uses it for the flag that cannot be set later (see
- * bin/etcd).
+ * A shebang allows one argument. It is for the flag that cannot be set later.
  */
 function launcher(name: string, module: string): string {
-  const flag = name === 'etcd' ? ` ${SERVER_V8_FLAG}` : '';
+  const flag = V8_FLAGS[name] === undefined ? '' : ` ${V8_FLAGS[name]}`;
   // import() would read a bundle twice, the first time to find its exports.
   const load = module.endsWith('.cjs')
     ? "(await import('node:module')).createRequire(import.meta.url)"
