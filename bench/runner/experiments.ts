@@ -5,6 +5,7 @@ import type { CallKind } from '../calls/call-kind.ts';
 import { runCallCosts } from '../calls/experiment.ts';
 import { CLUSTER_LOAD_EXPERIMENTS } from '../cluster-load/experiments.ts';
 import { runCrowd } from '../crowd/experiment.ts';
+import { runFleet } from '../fleet/experiment.ts';
 import { runKubernetes } from '../kubernetes/experiment.ts';
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
@@ -304,6 +305,16 @@ export const EXPERIMENTS: readonly Experiment[] = [
     about: 'leadership of three transferred, SIZE times a round',
     size: 10,
     run: runHandOvers,
+  },
+  {
+    row: 'fleet',
+    section: RELEASED,
+    about: 'the operator with SIZE idle clusters of three stand-in members with TLS',
+    size: 250,
+    isBesideBaseline: true,
+    isOnce: true,
+    isPublishedWhole: true,
+    run: { together: (sides, _options, size) => runFleet(sides, size) },
   },
   {
     row: 'archive',

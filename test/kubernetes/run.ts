@@ -197,9 +197,9 @@ async function runLoopback(
     await runScenarios(tally, world, isWhole ? scenarios : await scenariosOfToday(scenarios));
     await world.stop();
   }
-  // Last, and with no kubelet: its Pods are not meant to run.
+  // Last: it has a Kubernetes of its own, and ends this one.
   if (hasStories && isChosen('many')) {
-    await tell('many', (steps, opened) => runMany({ ...opened, tally: steps }));
+    await tell('many', (steps) => runMany(steps, folder));
   }
 }
 

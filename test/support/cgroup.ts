@@ -27,6 +27,13 @@ export class Cgroup {
     this.prefix = ['sh', '-c', 'echo $$ > "$0" && exec "$@"', `${this.#path}/member/cgroup.procs`];
   }
 
+  /** Repeats the limit on the process's own cgroup, as in a container. V8 reads only that one. */
+  limitContainer(): void {
+    const limit = this.#isV1 ? 'memory.limit_in_bytes' : 'memory.max';
+    if (!this.#isV1) writeFileSync(join(this.#path, 'cgroup.subtree_control'), '+memory');
+    writeFileSync(join(this.#path, 'member', limit), readFileSync(join(this.#path, limit)));
+  }
+
   /** With the buffers of sockets, but without the page cache, which the kernel reclaims. */
   get usedBytes(): number {
     const stat = join(this.#path, 'memory.stat');
