@@ -6,7 +6,6 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { cLibrary } from './c-library.ts';
-import { noteOutputTime } from './output-time.ts';
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
@@ -59,10 +58,7 @@ export function collectIfDue(): void {
   collect({ type: 'minor' });
   leftBytes = usedBytes();
   if (leftBytes - liveBytes < dueBytes / 2 || residentBytes() < tightBytes) return;
-  const startMs = performance.now();
   collect();
-  // Most garbage is that of writes and their events, so the pause earns writes no longer slice.
-  noteOutputTime(performance.now() - startMs);
   liveBytes = usedBytes();
   leftBytes = liveBytes;
 }

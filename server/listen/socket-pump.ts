@@ -1,7 +1,6 @@
 // Flushes connections at the end of each turn, so that a turn's responses share one write per
 // connection.
 
-import { noteOutputTime } from '../../lib/process/output-time.ts';
 import { setImmediate } from '../../lib/process/real-timers.ts';
 import { RESUMED_WRITES_MAX } from './limits.ts';
 
@@ -36,13 +35,8 @@ export class SocketPump {
    */
   resume(connection: PumpedConnection): void {
     if (this.#resumedCount++ === 0) setImmediate(() => this.#resumeWaiting());
-    if (this.#resumedCount > RESUMED_WRITES_MAX) {
-      this.#waiting.push(connection);
-      return;
-    }
-    const startMs = performance.now();
-    connection.flush();
-    noteOutputTime(performance.now() - startMs);
+    if (this.#resumedCount <= RESUMED_WRITES_MAX) connection.flush();
+    else this.#waiting.push(connection);
   }
 
   /** Flushes all scheduled connections. */

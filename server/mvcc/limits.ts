@@ -184,18 +184,3 @@ export const PINNED_MS_MAX = 60_000;
  */
 export const RESUMPTION_READS_MAX = 16;
 export const RESUMPTION_RECORDS = 16;
-
-/**
- * A batch of entries ends with events of this size. A connection's output and a stream's queue take
- * 512 KiB together, and the batch overshoots by a few entries.
- */
-export const BATCH_EVENT_BYTES_MAX: number = 384 * 1024;
-
-/** Smaller values are not matched against slow watchers: a batch's time ends before its bytes. */
-export const OWED_VALUE_BYTES_MIN = 1024;
-
-/**
- * Slow watchers that have taken nothing for more batches, about 0.3 s on a saturated member, are
- * stalled and end no further ones.
- */
-export const STALLED_BATCHES_MAX = 100;

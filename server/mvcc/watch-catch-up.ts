@@ -91,12 +91,6 @@ export class WatchCatchUp {
     this.#measured.delete(watcher);
   }
 
-  /** Whether any of the watchers, ready or blocked, watches `key`. */
-  watches(key: Uint8Array): boolean {
-    this.#group.match(key, this.#matched);
-    return this.#matched.splice(0).length > 0;
-  }
-
   /** Discards the events that were read, after the store was replaced. */
   forget(): void {
     this.#measured.clear();

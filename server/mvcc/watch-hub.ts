@@ -13,14 +13,11 @@ import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { HeldEvents, needsPrevious } from './held-events.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {
-  BATCH_EVENT_BYTES_MAX,
   HELD_WATCHERS_MIN,
   LARGE_VALUE_BYTES,
   LONG_WATCHED_BYTES_MAX,
   NOTIFIED_PAIRS_MAX,
-  OWED_VALUE_BYTES_MIN,
   RESUMPTION_RECORDS,
-  STALLED_BATCHES_MAX,
 } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
@@ -60,10 +57,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
   #isCollecting = false;
   #mayHold = false;
   #held: HeldEvents | undefined = undefined;
-  /** The size of the events that the batch of entries has caused, each counted once. */
-  #batchBytes = 0;
-  /** The batches since the last slice of catching up. */
-  #stalledBatches = 0;
   // Reused by every transaction.
   readonly #matched: RangePlace[] = [];
   readonly #touched: RangePlace[] = [];
@@ -112,14 +105,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
     return this.#catchUp.hasWork;
   }
 
-  /**
-   * True when the batch has caused as many events as a stream takes in one turn. More writes would
-   * set aside watchers that keep up, or outrun those that are catching up.
-   */
-  get isBatchFull(): boolean {
-    return this.#batchBytes >= BATCH_EVENT_BYTES_MAX;
-  }
-
   get slowCount(): number {
     return this.#source.stats.slowWatchers;
   }
@@ -138,13 +123,11 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   /** One slice of catching up; true when there is more to do. */
   step(): boolean {
-    this.#stalledBatches = 0;
     return this.#source.isReady && this.#catchUp.step();
   }
 
   /** Called by the store at the end of a transaction that changed something. */
   notify(changes: TxnChanges): void {
-    if (this.#source.stats.slowWatchers > 0) this.#countOwed(changes);
     if (this.#synced.size === 0) return;
     if (changes.count > 1 && this.#isTooLarge(changes)) {
       this.#leaveToCatchUp(changes);
@@ -160,7 +143,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
     if (touched.length > 0) {
       for (const place of touched) this.#deliver(place, this.#batch, place.items, changes.main);
       touched.length = 0;
-      this.#batchBytes += this.#batch.previousBytes;
       this.#batch.clear();
     }
     if (this.#held?.isFull === true) this.#deliverHeld();
@@ -173,8 +155,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
    */
   together<T>(write: () => T): T {
     this.#mayHold = true;
-    this.#batchBytes = 0;
-    this.#stalledBatches++;
     const result = write();
     this.#mayHold = false;
     this.#deliverHeld();
@@ -302,21 +282,9 @@ export class WatchHub implements StreamHost, CatchUpHost {
     if (this.#catchUp.hasWork) this.onWork?.();
   }
 
-  /** Counts the events that slow watchers will have to read, with previous values of equal size. */
-  #countOwed(changes: TxnChanges): void {
-    if (this.#stalledBatches > STALLED_BATCHES_MAX) return;
-    for (let i = 0; i < changes.count && !this.isBatchFull; i++) {
-      const { length } = changes.valueOf(i);
-      if (length >= OWED_VALUE_BYTES_MIN && this.#catchUp.watches(changes.keyOf(i))) {
-        this.#batchBytes += 2 * length;
-      }
-    }
-  }
-
   /** Adds change `i` to the places that it matched. */
   #sortChange(changes: TxnChanges, i: number): void {
     let item = -1;
-    this.#batchBytes += changes.valueOf(i).length;
     for (const place of this.#matched) {
       // Events must not overtake held events, even if the place now has fewer watchers.
       if ((this.#mayHold && place.size >= HELD_WATCHERS_MIN) || this.#held?.places.has(place)) {

@@ -5,12 +5,11 @@
 import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
-import { outputTimeUs } from '../../lib/process/output-time.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryApplier } from './entry-applier.ts';
-import { APPLY_SLICE_MS, APPLY_WAIT_FRACTION } from './limits.ts';
+import { APPLY_SLICE_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { SlowRequests } from './slow-requests.ts';
 
@@ -19,7 +18,7 @@ export interface ApplyQueueDeps {
   readonly scheduler: Scheduler;
   readonly metrics: NodeMetrics;
   readonly slow: SlowRequests;
-  readonly watchHub: Pick<WatchHub, 'together' | 'isBatchFull'>;
+  readonly watchHub: Pick<WatchHub, 'together'>;
   /** Everything up to this index is applied. */
   readonly onApplied: (index: number) => void;
   /** Called after an apply outside the Ready loop, so that pending requests are served. */
@@ -35,9 +34,6 @@ export class ApplyQueue {
   #isHeld = false;
   #isTurnPlanned = false;
   #isStopped = false;
-  /** The end of the last slice, if that left entries waiting, and the output's time until then. */
-  #pausedMs: number | undefined = undefined;
-  #outputUs = 0;
   /** The entry being applied in steps, and its start time. */
   #begun: Entry | undefined = undefined;
   #begunMs = 0;
@@ -122,20 +118,14 @@ export class ApplyQueue {
     metrics.applySeconds.observe(tookMs / 1000);
     const outcome = this.#entries.takeLastOutcome();
     if (tookMs > slow.warningMs) slow.applied(entries.slice(0, next), outcome, tookMs);
-    this.#pausedMs = next < entries.length ? startMs + tookMs : undefined;
-    this.#outputUs = outputTimeUs();
     if (next < entries.length) this.#waitAt(entries, next, startMs);
   }
 
   /** Returns the position of the first unapplied entry. */
   #applySlice(entries: readonly Entry[], startMs: number): number {
-    const { clock, watchHub } = this.#deps;
-    const outputMs = (outputTimeUs() - this.#outputUs) / 1000;
-    const dueMs = APPLY_WAIT_FRACTION * (startMs - (this.#pausedMs ?? startMs) - outputMs);
     let next = this.#entries.apply(entries, 0);
     while (next < entries.length && !this.#entries.isBusy) {
-      const tookMs = clock.monotonicMs() - startMs;
-      if (tookMs >= APPLY_SLICE_MS || (watchHub.isBatchFull && tookMs >= dueMs)) break;
+      if (this.#deps.clock.monotonicMs() - startMs >= APPLY_SLICE_MS) break;
       next = this.#entries.apply(entries, next);
     }
     return next;

@@ -12,20 +12,14 @@ export const APPLY_LAG_MAX = 5000;
 export const PRIORITY_APPLY_LAG_MAX = 10_000;
 
 /**
- * Entries and bytes applied between checks of the clock and of the batch's events. Small entries
- * take 5 to 10 us each.
+ * Entries and bytes applied between clock checks. Small entries take 5 to 10 us each, large ones
+ * about 2 ms per megabyte.
  */
 export const APPLY_ENTRIES_MAX = 64;
-export const APPLY_BYTES_MAX: number = 64 * 1024;
+export const APPLY_BYTES_MAX: number = 1024 * 1024;
 
 /** Apply time per turn. Log replay at startup and commands applied in steps take many turns. */
 export const APPLY_SLICE_MS = 10;
-
-/**
- * Events end a slice only once it has had this part of the time for which its entries waited for
- * work other than output, such as costly reads. With twice as much, watchers stay behind.
- */
-export const APPLY_WAIT_FRACTION: number = 1 / 8;
 
 /**
  * Entries per store batch. Committing this many small entries blocks the event loop for 0.1 to 0.2
@@ -125,6 +119,8 @@ export const STREAMED_LOG_BYTES_MAX: number = 256 * 1024 * 1024;
  * a snapshot.
  */
 export const LONE_CATCHUP_ENTRIES = 500;
+
+/** The same in bytes: 500 large values would be memory that no follower ever reads. */
 export const LONE_CATCHUP_BYTES: number = 1024 * 1024;
 
 /**

@@ -2,7 +2,6 @@
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { acceptedCount } from '../../lib/process/accepted-connections.ts';
-import { noteOutputTime } from '../../lib/process/output-time.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { ACCEPTING_SLICE_INTERVAL_MS, BACKGROUND_SLICE_MS } from './limits.ts';
@@ -70,7 +69,6 @@ export class WatchPump {
     while (more && this.#clock.monotonicMs() < endMs) more = this.#hub.step();
     this.#slowCount = this.#hub.slowCount;
     const tookMs = this.#clock.monotonicMs() - startMs;
-    noteOutputTime(tookMs);
     payer?.addWork(tookMs);
     this.#flush();
     if (more) this.#schedule();
