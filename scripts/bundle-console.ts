@@ -1,5 +1,5 @@
 // Builds the console: its script, the lazily loaded editor and the static files.
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import { build } from 'rolldown';
@@ -21,6 +21,9 @@ export async function bundleConsole(root: string): Promise<void> {
     rmSync(join(dir, `${file.fileName}.gz`), { force: true });
     writeFileSync(join(dir, `${file.fileName}.br`), brotliCompressSync(file.code));
   }
+  const style = join(dir, 'style.css');
+  writeFileSync(`${style}.br`, brotliCompressSync(readFileSync(style)));
+  rmSync(style);
   const sources = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
   writeFileSync(join(dir, 'licenses.txt'), licensesOf(sources));
 }

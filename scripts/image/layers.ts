@@ -206,7 +206,7 @@ function appEntries(root: string): readonly Entry[] {
       ? [top]
       : readdirSync(top, { recursive: true, encoding: 'utf8' }).map((file) => join(top, file));
     for (const source of files) {
-      if (!/\.(?:c?js|js\.map|js\.br|html|css|svg|txt)$/.test(source) || !statSync(source).isFile())
+      if (!/\.(?:c?js|js\.map|br|html|svg|txt)$/.test(source) || !statSync(source).isFile())
         continue;
       if (BUNDLED.test(source)) continue;
       const path = `${APP_ROOT}${source.slice(root.length)}`;

@@ -9,7 +9,7 @@ const FILES = [
   ['/', 'index.html', 'text/html'],
   ['/main.js', 'main.js.br', 'text/javascript'],
   ['/editor.js', 'editor.js.br', 'text/javascript'],
-  ['/style.css', 'style.css', 'text/css'],
+  ['/style.css', 'style.css.br', 'text/css'],
   ['/icon.svg', 'icon.svg', 'image/svg+xml'],
 ] as const;
 
