@@ -399,7 +399,7 @@ spec:
             timeoutSeconds: 5
           resources:
             limits:
-              memory: 384Mi
+              memory: 256Mi
             requests:
               cpu: 50m
               memory: 160Mi

@@ -77,13 +77,13 @@ podLabels: {}
 # -- Annotations of the operator's Pods.
 podAnnotations: {}
 
-# -- Requests and limits. The limit of memory is for 250 clusters (docs/operator/fleet.md); without a CPU limit bursts are not throttled.
+# -- Requests and limits. The limit of memory is for 250 idle clusters (docs/operator/fleet.md); without a CPU limit bursts are not throttled.
 resources:
   requests:
     cpu: 50m
     memory: 160Mi
   limits:
-    memory: 384Mi
+    memory: 256Mi
 
 # -- Labels a node must have.
 nodeSelector: {}

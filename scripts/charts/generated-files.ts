@@ -286,9 +286,7 @@ ${documentsText([namespace, ...objects])}`;
 
 /** Contains only namespaced objects. The namespace and the CRDs must already exist. */
 function namespacedManifest(root: string): string {
-  // The operator shares any ResourceQuota with the members, and one namespace has few clusters.
-  const resources = { requests: { cpu: '50m', memory: '160Mi' }, limits: { memory: '256Mi' } };
-  const values = { watchNamespace: TEAM_NAMESPACE, rbac: { aggregate: false }, resources };
+  const values = { watchNamespace: TEAM_NAMESPACE, rbac: { aggregate: false } };
   return `# The operator with rights in the one namespace that it manages, ${TEAM_NAMESPACE}, where it runs too. Generated from
 # charts/etcd-ts-operator by \`npm run gen:charts\`; edits are overwritten. An administrator applies manifests/crds once; who
 # may grant rights in the namespace applies this. For another namespace:
