@@ -76,6 +76,7 @@ export class SharedWatch<Member extends Receiver> {
   readonly #source: Watcher;
   #isCurrent = false;
   #isStopped = false;
+  #wasAsked = false;
   #nextRevision = 0;
   #passedRevision = 0;
 
@@ -117,7 +118,13 @@ export class SharedWatch<Member extends Receiver> {
     return this.#isCurrent && (startRevision === 0 || startRevision >= this.#nextRevision);
   }
 
+  /** False while only the watch itself has asked for progress, to learn that it is current. */
+  get wasAsked(): boolean {
+    return this.#wasAsked;
+  }
+
   requestProgress(receiver: Member): void {
+    this.#wasAsked = true;
     this.asking.set(receiver, this.asking.size > 0);
     this.#source.requestProgress();
   }

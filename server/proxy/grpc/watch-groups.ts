@@ -134,7 +134,7 @@ export class WatchGroups {
       other.receivers.add(receiver);
       this.#places.set(receiver, { watch: other, group });
     }
-    for (const receiver of watch.asking.keys()) other.requestProgress(receiver);
+    if (watch.wasAsked) for (const receiver of watch.asking.keys()) other.requestProgress(receiver);
     this.#close({ watch, group });
   }
 

@@ -211,6 +211,15 @@ it('gives each of them a watch of its own when theirs fails', async () => {
   expect(members.filter((member) => member.told.at(-1) !== 'failed')).toEqual([]);
 });
 
+it('asks for no progress when a watch that has caught up merges', async () => {
+  const rig = await WatchRig.running();
+  await rig.arrive(1, () => ({ start: 10 }));
+  rig.sources[1].create(10);
+  rig.sources[1].event(10);
+  await settle();
+  expect([rig.sources[1].isCanceled, rig.sources[0].progressRequests]).toEqual([true, 0]);
+});
+
 it('closes a failed watch once, although its error detaches a slow client', async () => {
   const rig = new WatchRig();
   const [first, second] = await rig.arrive(2);
