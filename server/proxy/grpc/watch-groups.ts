@@ -56,29 +56,32 @@ export class WatchGroups {
     if (opening !== undefined) await opening.settled;
     // If they resume, that watch has moved on, so they share the next. After a failure they do not,
     // since each would get its error only in a round of its own.
-    const resumesWithOthers = opening !== undefined && watcher.nextRevision !== 0 && !isRetry;
-    const mayJoin = resumesWithOthers || this.#groups.get(group)?.find(() => watcher.nextRevision);
-    // If the check fails, the watcher opens its own watch, which reports the error.
+    const resumes = watcher.nextRevision !== 0 && !isRetry;
+    const mayJoin =
+      (resumes && opening) || this.#groups.get(group)?.find(() => watcher.nextRevision);
+    // If the check fails, a new watch with the watcher's token reports the error.
     const header = mayJoin ? await this.#permissions.check(watcher, group) : undefined;
     // A slow client's watchers are placed again when it catches up, even those that wait here.
     if (watcher.isClosed || this.#places.has(watcher)) return;
+    const watches = this.#groups.get(group);
+    const next = resumes ? watches?.openings.get(watcher.nextRevision) : undefined;
     if (header !== undefined) {
       // Events may have passed during the check. A watcher from now on then begins after them.
       const startAt = (watch: SharedWatch<PlacedWatcher>): number =>
         watcher.nextRevision || Math.max(header.revision, watch.passedRevision) + 1;
-      const watches = this.#groups.get(group);
-      const next = resumesWithOthers ? watches?.openings.get(watcher.nextRevision) : undefined;
       const watch = watches?.find(startAt) ?? next;
       if (watch !== undefined) {
         const start = startAt(watch);
         const revision = watcher.nextRevision === 0 ? start - 1 : header.revision;
-        watch.receivers.add(watcher);
-        this.#places.set(watcher, { watch, group });
+        this.#join(watcher, { watch, group });
         watcher.created({ ...header, revision }, start);
         return;
       }
     }
-    this.#open(watcher, group);
+    // An outage fails every check, and a stream creates its watches one at a time. `next` was
+    // opened after the watcher arrived, so with the same token its creation is a check too.
+    if (next?.first.token === watcher.token) this.#join(watcher, { watch: next, group });
+    else this.#open(watcher, group);
   }
 
   leave(watcher: PlacedWatcher): void {
@@ -94,6 +97,11 @@ export class WatchGroups {
   /** Requests the progress of the watcher's watch. It arrives as an empty batch. */
   requestProgress(watcher: PlacedWatcher): void {
     this.#places.get(watcher)?.watch.requestProgress(watcher);
+  }
+
+  #join(watcher: PlacedWatcher, place: Place): void {
+    place.watch.receivers.add(watcher);
+    this.#places.set(watcher, place);
   }
 
   #open(watcher: PlacedWatcher, group: string): void {
@@ -130,10 +138,7 @@ export class WatchGroups {
       (candidate) => candidate !== watch && candidate.receivers.size >= watch.receivers.size,
     );
     if (other === undefined) return;
-    for (const receiver of watch.receivers) {
-      other.receivers.add(receiver);
-      this.#places.set(receiver, { watch: other, group });
-    }
+    for (const receiver of watch.receivers) this.#join(receiver, { watch: other, group });
     if (watch.wasAsked) for (const receiver of watch.asking.keys()) other.requestProgress(receiver);
     this.#close({ watch, group });
   }

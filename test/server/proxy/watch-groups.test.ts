@@ -220,6 +220,47 @@ it('asks for no progress when a watch that has caught up merges', async () => {
   expect([rig.sources[1].isCanceled, rig.sources[0].progressRequests]).toEqual([true, 0]);
 });
 
+it.each([
+  { checks: 'fail in an outage', isAnswered: false },
+  { checks: 'are overtaken by an event', isAnswered: true },
+])('opens one watch for resumed watchers whose checks $checks', async ({ isAnswered }) => {
+  const rig = await WatchRig.running();
+  const members = await rig.arrive(CROWD, () => ({ start: 11 }));
+  rig.sources[0].event(11);
+  await settle();
+  await rig.answerAll(() => isAnswered);
+  expect(rig.sources).toHaveLength(2);
+  rig.sources[1].create(11);
+  rig.sources[1].event(11);
+  rig.sources[1].event(12);
+  await settle();
+  expect(told(members.slice(1))).toEqual([
+    `created at ${isAnswered ? 10 : 11}, event 11, event 12`,
+  ]);
+});
+
+it('admits a refused watcher by no creation with another token or from before it came', async () => {
+  const rig = await WatchRig.running();
+  const early = await rig.arrive(2, (i) => ({ start: 11, token: `${i}` }));
+  await rig.answerAll(() => false);
+  const late = await rig.arrive(1, () => ({ start: 11, token: '0' }));
+  rig.sources[1].create(10);
+  await settle();
+  await rig.answerAll(() => false);
+  expect([...early, ...late].map((member) => member.told)).toEqual([['created at 10'], [], []]);
+});
+
+it('tells all refused watchers that resume of their error in two rounds', async () => {
+  const rig = await WatchRig.running();
+  const members = await rig.arrive(CROWD, () => ({ start: 11, token: 'bad' }));
+  for (let round = 0; round < 2; round++) {
+    await rig.answerAll(() => false);
+    for (const source of rig.sources.splice(1)) source.refuse();
+    await settle();
+  }
+  expect(told(members)).toEqual(['failed']);
+});
+
 it('closes a failed watch once, although its error detaches a slow client', async () => {
   const rig = new WatchRig();
   const [first, second] = await rig.arrive(2);

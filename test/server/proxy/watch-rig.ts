@@ -49,6 +49,11 @@ export class Source {
     this.#push(revision, { watchId: -1n });
   }
 
+  refuse(): void {
+    this.#onCreated(Promise.reject(new Error('denied')));
+    this.#queue.end(new Error('denied'));
+  }
+
   fail(): void {
     this.#queue.end(new Error('compacted'));
   }
