@@ -50,6 +50,8 @@ const TERM_KEY = utf8Bytes('term');
 export class EntryApplier {
   /** When the current batch of entries began to be applied. */
   batchMs = 0;
+  /** The time of the steps of the last entry that had any, without the turns between them. */
+  stepsMs = 0;
   readonly #applier: Applier;
   readonly #backend: Backend;
   readonly #proposals: Proposals;
@@ -69,7 +71,7 @@ export class EntryApplier {
       readonly backend: Backend;
       readonly proposals: Proposals;
       readonly events: EntryEvents;
-      /** Times the work for this member's callers. */
+      /** Times steps, and the work for this member's callers. */
       readonly clock?: Clock;
     },
     position: { readonly index: number; readonly term: number },
@@ -144,7 +146,9 @@ export class EntryApplier {
     try {
       const startMs = this.#nowMs();
       const isDone = job.step();
-      proposal?.addWork(this.#nowMs() - startMs);
+      const tookMs = this.#nowMs() - startMs;
+      this.stepsMs += tookMs;
+      proposal?.addWork(tookMs);
       if (!isDone) return false;
     } catch (cause) {
       throw applyError(entry, cause);
@@ -243,6 +247,7 @@ export class EntryApplier {
     const job = this.#applier.begin(command, needsResponse, identity);
     if (job !== undefined) {
       this.#begun = { job, entry, proposal };
+      this.stepsMs = 0;
       return false;
     }
     // A put is too short to be worth timing.

@@ -34,6 +34,8 @@ import { type Entry, EntryType } from '../raft/types.ts';
 
 export interface SlowApply {
   readonly tookMs: number;
+  /** Without the turns of others between the steps of an entry. */
+  readonly workMs: number;
   readonly entryCount: number;
   /** These are known only for a single entry. */
   readonly index: number | undefined;
@@ -59,13 +61,19 @@ export class SlowRequests {
    * etcd warns per request. Here a turn's entries are timed together, so the warning lists as many
    * as fit on a line, and includes the response only for a single entry.
    */
-  applied(entries: readonly Entry[], lastOutcome: ApplyOutcome | undefined, tookMs: number): void {
+  applied(
+    entries: readonly Entry[],
+    lastOutcome: ApplyOutcome | undefined,
+    tookMs: number,
+    workMs: number = tookMs,
+  ): void {
     const outcome = entries.length === 1 ? lastOutcome : undefined;
     const response = outcome === undefined || isEtcdError(outcome) ? '' : answerText(outcome);
     this.#warn(tookMs, '', entriesText(entries), response, outcome, entries.length);
     const only = entries.length === 1 ? entries[0] : undefined;
     this.onApplied?.({
       tookMs,
+      workMs,
       entryCount: entries.length,
       index: only?.index,
       command: only && hasCommand(only) ? decodeCommand(only.data) : undefined,

@@ -64,14 +64,14 @@ export class RequestTraces {
   }
 
   /** Covers the entries without a traced call here: expiries, and those of other members. */
-  traceApply({ tookMs, entryCount, index, command, result }: SlowApply): void {
+  traceApply({ tookMs, workMs, entryCount, index, command, result }: SlowApply): void {
     if (tookMs <= this.thresholdMs || index === this.#loggedIndex) return;
     const subject = (): CallSubject =>
       command === undefined
         ? { operation: 'apply', detail: { entries: entryCount } }
         : traceSubjectOf(command, result);
     const phases = { queue: 0, agreement: 0, disk: 0, apply: tookMs, response: 0 };
-    this.#log({ phases, tookMs, workMs: tookMs, remote: '', subject }, this.#clock.monotonicMs());
+    this.#log({ phases, tookMs, workMs, remote: '', subject }, this.#clock.monotonicMs());
   }
 
   /** Returns false if the line was skipped. */

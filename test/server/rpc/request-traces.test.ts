@@ -5,6 +5,8 @@ import {
   createInternalRaftRequest,
   encodeInternalRaftRequest,
 } from '../../../lib/proto/gen/raft-internal.ts';
+import { ApplyQueue } from '../../../server/node/apply-queue.ts';
+import { EntryApplier } from '../../../server/node/entry-applier.ts';
 import { EntryTimes } from '../../../server/node/entry-times.ts';
 import { SlowRequests } from '../../../server/node/slow-requests.ts';
 import { RequestTraces } from '../../../server/rpc/request-traces.ts';
@@ -76,4 +78,43 @@ it('traces a slow entry unless its call has a line', () => {
     { operation: 'lease_revoke', request: '{lease:000000000000000a; key:\\u001b; }', remote: '' },
     { operation: 'apply', detail: '{entries:2; }' },
   ]);
+});
+
+it('counts as the work of an entry only its own steps', () => {
+  const { clock, entries, lines, traces } = setUp();
+  const ignore = () => undefined;
+  const slow = new SlowRequests(10, SILENT_LOGGER, { inc: ignore });
+  slow.onApplied = (apply) => traces.traceApply(apply);
+  let steps = 0;
+  const step = () => {
+    clock.nowMs += 20;
+    return ++steps % 2 === 0;
+  };
+  const applier = new EntryApplier(
+    {
+      applier: { access: {}, begin: () => ({ step, applied: {} }) },
+      backend: { put: ignore, commit: ignore },
+      proposals: { ofEntry: ignore, pendingCount: 0 },
+      events: { commandOf: ignore },
+      clock,
+    },
+    { index: 0, term: 1 },
+  );
+  const turns: (() => void)[] = [];
+  const queue = new ApplyQueue(applier, {
+    clock,
+    slow,
+    scheduler: { soon: (turn) => turns.push(turn) },
+    metrics: { applySeconds: { observe: ignore }, entryTimes: entries },
+    watchHub: { together: (apply) => apply() },
+    onApplied: ignore,
+    onLateApplied: ignore,
+  });
+  const data = encodeInternalRaftRequest(createInternalRaftRequest({ leaseRevoke: { id: 10n } }));
+  queue.add([1, 2].map((index) => ({ index, term: 1, type: 0, data })));
+  for (const turn of turns) {
+    clock.nowMs += 1000;
+    turn();
+  }
+  expect(lines).toMatchObject([{ work_ms: 40 }, { work_ms: 40 }]);
 });
