@@ -91,10 +91,10 @@ export function clientsPrinter(
   );
 }
 
-/** With `descends`, the table has the expanded prefixes, if there are any. */
+/** With `descends`, the table starts with the expanded prefixes, if there are any. */
 export function prefixSizesPrinter(descends: boolean): Printer<PrefixSizesResponse> {
   return printerOf(({ prefixes, expanded, keyCount, sizeBytes, database }) => {
-    const shown = descends && expanded.length > 0 ? expanded : prefixes;
+    const shown = withLevel(descends ? expanded : [], prefixes, (row) => row.prefix);
     const rows = [
       ...shown.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
       ['total', `${keyCount}`, humanSize(sizeBytes)],
@@ -116,7 +116,7 @@ export function historyPrinter(
     humanSize(row.historyBytes),
   ];
   return printerOf(({ prefixes, expanded, keys, database, ...total }) => {
-    const shown = descends && expanded.length > 0 ? expanded : prefixes;
+    const shown = withLevel(descends ? expanded : [], prefixes, (row) => row.name);
     const rows = [
       ...shown.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
       ...keys.map((row) => ['key', quoted(row.name), ...cells(row)]),
@@ -131,6 +131,16 @@ export function historyPrinter(
       spreadNote(shown[0]?.[field], total[field]) + databaseNote(database, parts, 'overhead');
     return { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows, notes };
   });
+}
+
+/** Programs look for the rows of the fixed level, so those that are missing follow the others. */
+function withLevel<Row>(
+  expanded: readonly Row[],
+  level: readonly Row[],
+  nameOf: (row: Row) => Uint8Array,
+): Row[] {
+  const names = new Set(expanded.map((row) => quoted(nameOf(row))));
+  return [...expanded, ...level.filter((row) => !names.has(quoted(nameOf(row))))];
 }
 
 /**

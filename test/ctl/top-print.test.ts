@@ -1,7 +1,7 @@
 // The tables of `etcdctl top` rank over all members, and their notes keep a row from misleading.
 import { expect, it } from 'vitest';
 import { jsonText } from '../../ctl/print/go-json.ts';
-import { clientsPrinter, historyPrinter } from '../../ctl/print/top.ts';
+import { clientsPrinter, historyPrinter, prefixSizesPrinter } from '../../ctl/print/top.ts';
 import {
   createClientLoad,
   createClientsResponse,
@@ -47,6 +47,28 @@ it('divides the size of the database, and expands only without --depth', () => {
   );
   expect(historyPrinter(true, 'bytes').table(history).rows[0][1]).toBe('"/r/jobs/"');
   expect(historyPrinter(false, 'bytes').table(history).rows[0][1]).toBe('"/r/"');
+});
+
+it('keeps the row of an expanded prefix, after its subgroups', () => {
+  const rows = (...names: string[]) =>
+    names
+      .map((text) => Buffer.from(text))
+      .map((name) => ({ ...createHistorySize({ name }), prefix: name }));
+  const answer = createHistoryResponse({
+    prefixes: rows('/r/', '/z/'),
+    expanded: rows('/r/jobs/', '/z/'),
+  });
+  const names = ['"/r/jobs/"', '"/z/"', '"/r/"'];
+  expect(
+    historyPrinter(true, 'bytes')
+      .table(answer)
+      .rows.map((row) => row[1]),
+  ).toEqual([...names, '']);
+  expect(
+    prefixSizesPrinter(true)
+      .table(answer)
+      .rows.map((row) => row[0]),
+  ).toEqual([...names, 'total']);
 });
 
 it('escapes in JSON what a terminal would act on', () => {
