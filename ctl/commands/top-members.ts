@@ -2,6 +2,7 @@
 
 import type { EtcdClient } from '../../client/client.ts';
 import { GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Invocation } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
@@ -39,12 +40,15 @@ export async function askMembers<Answer>(
       }
     });
   const failures: ExitError[] = [];
+  const refusals: unknown[] = [];
   const answers = await Promise.all(
     endpoints.map((endpoint) =>
       askOne(endpoint).then(
         (answer) => [answer],
         async (error: unknown) => {
-          const cause = await withCause(refusalText(error), endpoint, settings);
+          if (isCallFailure(error) && error.status === GrpcStatus.invalidArgument)
+            refusals.push(error);
+          const cause = await withCause(refusalText(messageOf(error)), endpoint, settings);
           const exitCode = error instanceof ExitError ? error.exitCode : Exit.error;
           failures.push(new ExitError(exitCode, escapeControls(`${endpoint}: ${cause}`)));
           return [];
@@ -52,11 +56,15 @@ export async function askMembers<Answer>(
       ),
     ),
   );
+  // The request is at fault, not a member.
+  if (refusals.length > 0 && refusals.length === endpoints.length) throw refusals[0];
+  const [code = Exit.error, ...otherCodes] = new Set(failures.map(({ exitCode }) => exitCode));
+  const exitCode = otherCodes.length === 0 ? code : Exit.error;
   const last = failures.length === endpoints.length ? failures.pop() : undefined;
   if (last === undefined) show(answers.flat());
   for (const { message } of failures) writeError(`Not counted: ${message}\n`);
-  if (last !== undefined) throw last;
-  if (failures.length > 0) throw new SilentExit(Exit.error);
+  if (last !== undefined) throw new ExitError(exitCode, last.message);
+  if (failures.length > 0) throw new SilentExit(exitCode);
 }
 
 /** Replaces the error of a server that lacks this form of top with one that says what it is. */

@@ -50,3 +50,15 @@ it('counts without a quorum', () =>
       expect(stderr).not.toContain(left.url);
     }
   }));
+
+it('exits with the code that all failures share, and prints a refusal as it is', () =>
+  TestCluster.run({ size: 1 }, async ({ members: [{ url, endpoint }] }) => {
+    const proxies = new Proxies();
+    onTestFinished(() => proxies.stop());
+    const { address } = await proxies.start(endpoint);
+    expect(await top(`${url},${address}`, 'keys', '--duration=10ms')).toMatchObject({
+      status: 4,
+      stdout: expect.stringContaining(url),
+    });
+    expect((await top(url, 'keys', '--duration=0s')).stderr).toMatch(/^Error: durationMs must/);
+  }));
