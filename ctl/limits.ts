@@ -41,3 +41,6 @@ export const PRINTED_PART_BYTES: number = 64 * 1024;
 
 /** A first row of `top` with less of the total is not the cause, and a note says so. */
 export const LEADING_FRACTION = 0.25;
+
+/** A member that uses less of a core is not loaded, and its timers explain much of that. */
+export const LOADED_CORE_FRACTION = 0.1;

@@ -121,7 +121,8 @@ async function keys(invocation: Invocation): Promise<void> {
 async function clients(invocation: Invocation): Promise<void> {
   if (invocation.args.length > 0) throw badArgs('top clients accepts no arguments');
   const sortBy = orderOf(invocation, ['bytes', 'time', 'requests', 'watchers', 'leases']);
-  await count(invocation, clientsPrinter(sortBy), (top, endpoint, options) =>
+  const printer = clientsPrinter(sortBy, invocation.flags.durationMs('duration'));
+  await count(invocation, printer, (top, endpoint, options) =>
     top.clients(endpoint, { ...options, sortBy, byPort: invocation.flags.bool('ports') }),
   );
 }

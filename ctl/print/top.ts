@@ -11,7 +11,7 @@ import type {
   KeyBytesResponse,
   PrefixSizesResponse,
 } from '../../lib/proto/gen/top.ts';
-import { LEADING_FRACTION } from '../limits.ts';
+import { LEADING_FRACTION, LOADED_CORE_FRACTION } from '../limits.ts';
 import type { Json } from './go-json.ts';
 import { humanSize, quoted } from './go-text.ts';
 import type { Printer } from './printer.ts';
@@ -71,6 +71,7 @@ export function keyBytesPrinter(sortBy: 'bytes' | 'time'): Printer<Counts<KeyByt
 
 export function clientsPrinter(
   sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases',
+  durationMs = 0,
 ): Printer<Counts<ClientsResponse>> {
   const name = (text: string): string => (text === '' ? '' : quoted(text));
   const line = (row: ClientLoad): Line => ({
@@ -84,11 +85,26 @@ export function clientsPrinter(
     ],
   });
   const head = ['address', 'certificate', 'user', 'requests', 'in', 'out', 'watchers'];
-  return printerOf((counts) =>
-    ranked([...head, 'time', 'leases'], counts, (count) =>
+  return printerOf((counts) => {
+    const report = ranked([...head, 'time', 'leases'], counts, (count) =>
       [{ ...count, address: 'total', certificate: '', user: '' }, ...count.clients].map(line),
-    ),
-  );
+    );
+    if (sortBy !== 'time') return report;
+    return { ...report, notes: report.notes + unexplainedNotes(counts, durationMs) };
+  });
+}
+
+/** A member also applies the writes that the others counted, so their time is an explanation too. */
+function unexplainedNotes(counts: Counts<ClientsResponse>, durationMs: number): string {
+  const countedUs = counts.reduce((sum, { timeUs }) => sum + timeUs, 0);
+  const floorUs = Math.max(countedUs, 1000 * durationMs * LOADED_CORE_FRACTION);
+  return counts
+    .filter(({ processorUs, timeUs }) => processorUs - timeUs > floorUs)
+    .map(
+      ({ endpoint, processorUs, timeUs }) =>
+        `The first row may not be the cause: ${endpoint} used ${msText(processorUs)} of processor time, and its clients explain ${msText(timeUs)}.\n`,
+    )
+    .join('');
 }
 
 /** With `descends`, the table starts with the expanded prefixes, if there are any. */
@@ -213,5 +229,9 @@ export function isOld({ timeUs, requests, sentBytes }: Load): boolean {
 }
 
 function timeText(load: Load): string {
-  return isOld(load) ? '-' : `${Math.round(load.timeUs / 1000)} ms`;
+  return isOld(load) ? '-' : msText(load.timeUs);
+}
+
+function msText(timeUs: number): string {
+  return `${Math.round(timeUs / 1000)} ms`;
 }

@@ -1,5 +1,6 @@
 // Counts load, watchers and leases by client. Nothing is kept per client between counts.
 
+import { cpuUsage } from 'node:process';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
@@ -51,6 +52,7 @@ export async function countClients(
     if (call.path === '/etcdserverpb.Lease/LeaseGrant') rows.add(known.name, 'leases', 1);
     if (call.path === '/etcdserverpb.Lease/LeaseRevoke') rows.add(known.name, 'leases', -1);
   };
+  const usageBefore = cpuUsage();
   await counts.run(viewer, durationMs, () => {
     const removeTap = grpc.addTap(timeTap(add));
     return async () => {
@@ -69,7 +71,9 @@ export async function countClients(
     const [address, certificate, user]: [string, string, string] = JSON.parse(name);
     return { address, certificate, user, ...rounded(sums) };
   });
-  return { clients, ...rounded(rows.total) };
+  const usage = cpuUsage(usageBefore);
+  const processorUs = viewer.isAdmin ? usage.user + usage.system : 0;
+  return { clients, ...rounded(rows.total), processorUs };
 }
 
 function clipped(name: string): string {

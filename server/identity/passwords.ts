@@ -2,9 +2,11 @@
 // other threads. Clients are served round-robin, so a flood of logins delays only its sender. etcd
 // does not limit concurrency.
 
+import { cpuUsage } from 'node:process';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
 import { asError } from '../../lib/base/message-of.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { type Bcrypt, loadBcrypt } from './bcrypt.ts';
 import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
 
@@ -16,6 +18,8 @@ export interface PasswordClient {
   readonly user?: string;
   /** True once the client no longer waits for the result. */
   readonly finished: boolean;
+  /** Is told the time of the job, without that of waiting for its turn. */
+  addWork?(tookMs: number): void;
 }
 
 interface Job {
@@ -109,7 +113,16 @@ export class Passwords {
 
   async #run(job: Job): Promise<void> {
     const answer = await this.#load()
-      .then(job.work)
+      .then(async (bcrypt) => {
+        const startMs = SYSTEM_CLOCK.monotonicMs();
+        const usageBefore = cpuUsage();
+        const deliver = await job.work(bcrypt);
+        // Waiting for a processor is not work, so the process's own time is a second bound.
+        const { user, system } = cpuUsage(usageBefore);
+        const tookMs = SYSTEM_CLOCK.monotonicMs() - startMs;
+        job.client.addWork?.(Math.min(tookMs, (user + system) / 1000));
+        return deliver;
+      })
       .catch((error: unknown) => () => job.fail(asError(error)));
     this.#runningCount--;
     this.#runNext();

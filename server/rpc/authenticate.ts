@@ -24,6 +24,7 @@ export interface PasswordClient {
   readonly name: string;
   readonly user?: string;
   readonly finished: boolean;
+  addWork?(tookMs: number): void;
 }
 
 /** Asynchronous password hashing, off the event loop. */
@@ -208,6 +209,7 @@ export function passwordClient(call: UnaryCall, user = ''): PasswordClient {
   return {
     name: addressOwner(call.peer.remoteAddress),
     user,
+    addWork: (tookMs) => call.addWork(tookMs),
     get finished() {
       return call.finished;
     },

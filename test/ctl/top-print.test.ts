@@ -32,6 +32,18 @@ it('says when no row stands out', () => {
   expect(notes([count('a', { a: 8, b: 2 })])).toBe('');
 });
 
+it("says when the clients do not explain most of a busy member's processor time", () => {
+  const notes = (...members: [timeMs: number, processorMs: number][]) =>
+    clientsPrinter('time', 5000).notes(
+      members.map(([timeMs, processorMs], i) => ({
+        endpoint: `m${i}`,
+        ...createClientsResponse({ timeUs: 1000 * timeMs, processorUs: 1000 * processorMs }),
+      })),
+    );
+  expect(notes([20, 200], [5, 4000])).toMatch(/^[^\n]*m1 used 4000 ms .* explain 5 ms.\n$/);
+  expect(notes([3000, 4000], [0, 2000])).toBe('');
+});
+
 it('divides the size of the database, and expands only without --depth', () => {
   const row = (name: string) => createHistorySize({ name: Buffer.from(name), historyBytes: 1000 });
   const history = createHistoryResponse({

@@ -14,7 +14,15 @@ import { run } from '../support/run.ts';
 import { until } from '../support/until.ts';
 import { INCIDENTS, type Incident } from './incidents.ts';
 import { withFiles } from './prometheus.ts';
-import { type Party, SETTINGS, type Setting, type Site, stage, withSite } from './site.ts';
+import {
+  type Party,
+  ROOT_PASSWORD,
+  SETTINGS,
+  type Setting,
+  type Site,
+  stage,
+  withSite,
+} from './site.ts';
 import { Workload } from './workload.ts';
 
 interface Output {
@@ -50,14 +58,19 @@ function expectFirst({ stdout, stderr }: Output, row: string): void {
 }
 
 /** Runs a block with counts, and checks what they say about the members that are missing. */
-async function count(site: Site, words: string, { endpoint } = site.asked): Promise<Output[]> {
+async function count(
+  site: Site,
+  words: string,
+  { endpoint } = site.asked,
+  env = {},
+): Promise<Output[]> {
   const isCount = (_: Output, i: number) =>
     commandsOf(block('docs/troubleshooting.md', words))[i].includes('--cluster');
   if (site.proxy !== undefined) {
-    for (const { stdout, stderr } of (await follow(words, site.proxy)).filter(isCount))
+    for (const { stdout, stderr } of (await follow(words, site.proxy, '', env)).filter(isCount))
       assert.match(stdout + stderr, /^Error: .*a gRPC proxy cannot count.*members' endpoints/);
   }
-  const outputs = await follow(words, endpoint);
+  const outputs = await follow(words, endpoint, '', env);
   for (const { code, stdout, stderr } of outputs.filter(isCount)) {
     assert.equal(code, site.down === undefined ? 0 : 1, stderr);
     if (site.down) assert.match(stderr, new RegExp(`Not counted: ${site.down.url}: .*refused`));
@@ -79,7 +92,8 @@ async function diagnose(site: Site, incident: Incident, culprit: Party, logFrom:
     if (database.key) assert.equal(/ key .*"(.*)"/.exec(history.stdout)?.[1], database.key);
   }
   if (load !== undefined) {
-    const [clients, keys] = await count(site, '--sort-by=time');
+    const env = incident.needsAuth ? { ETCDCTL_USER: `root:${ROOT_PASSWORD}` } : {};
+    const [clients, keys] = await count(site, '--sort-by=time', site.asked, env);
     if (site.proxy === undefined || !incident.isSharedByProxy) expectFirst(clients, ` ${address} `);
     if (load.key) expectFirst(keys, ` ${load.key} `);
   }

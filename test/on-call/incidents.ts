@@ -1,7 +1,7 @@
 // The table of incidents: what a culprit does, and what docs/troubleshooting.md must then show.
 
 import { delay, until } from '../support/until.ts';
-import { compact, type Party, type Site } from './site.ts';
+import { compact, type Party, ROOT_PASSWORD, type Site } from './site.ts';
 import { SORTED } from './workload.ts';
 
 /** By section of the manual. The texts are patterns for the first row. */
@@ -19,6 +19,8 @@ export interface Incident {
   expected(culprit: Party): Expected;
   /** It goes on after `stage`, so earlier traces are not from its time. */
   readonly lasts?: boolean;
+  /** Authentication is on while it lasts. */
+  readonly needsAuth?: boolean;
   /** A learner serves it, if there is one. */
   readonly readsOnly?: boolean;
   /** A proxy serves its watchers from one of its own, so the members have no such incident. */
@@ -108,6 +110,13 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
         await delay(200);
         stream.destroy();
       });
+    },
+    expected: () => ({ load: {} }),
+  },
+  logins: {
+    needsAuth: true,
+    async stage({ load }) {
+      load.repeat(0, () => load.logIn('root', ROOT_PASSWORD));
     },
     expected: () => ({ load: {} }),
   },

@@ -1,5 +1,6 @@
 // The clusters on which incidents are staged, and the innocent client beside each culprit.
 
+import { EtcdClient } from '../../client/client.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
@@ -30,6 +31,8 @@ export interface Party {
   readonly load: Workload;
   readonly reader: Workload;
 }
+
+export const ROOT_PASSWORD = 'secret';
 
 const APPS = ['billing', 'catalog', 'checkout', 'mail', 'search', 'shipping'];
 
@@ -83,13 +86,32 @@ export async function stage<T>(
   load.repeat(20, () => load.list(`${prefix}state`));
   load.repeat(50, () => load.put(`${prefix}state`, 500));
   try {
-    await incident.stage(culprit, site, `${prefix}state`);
-    const result = await use(culprit);
+    const act = async (): Promise<T> => {
+      await incident.stage(culprit, site, `${prefix}state`);
+      return await use(culprit);
+    };
+    const result = await (incident.needsAuth ? withAuth(site, load, act) : act());
     for (const each of [load, culprit.load, culprit.reader]) each.close();
     await clear(site);
     return result;
   } finally {
     for (const each of [load, culprit.load, culprit.reader]) each.close();
+  }
+}
+
+async function withAuth<T>({ asked }: Site, innocent: Workload, act: () => Promise<T>): Promise<T> {
+  const { auth } = asked.client;
+  await auth.userAdd('root', ROOT_PASSWORD);
+  await auth.roleAdd('root');
+  await auth.userGrantRole('root', 'root');
+  await auth.enable();
+  await innocent.logIn('root', ROOT_PASSWORD);
+  const credentials = { user: 'root', password: ROOT_PASSWORD };
+  const root = new EtcdClient({ endpoints: [asked.url], credentials });
+  try {
+    return await act();
+  } finally {
+    await root.auth.disable().finally(() => root.close());
   }
 }
 

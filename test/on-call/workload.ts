@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { createConnection } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { prefixRangeEnd } from '../../lib/base/bytes.ts';
 import * as rpc from '../../lib/proto/gen/rpc.ts';
 import type { TestMember } from '../support/cluster-member.ts';
@@ -12,6 +13,7 @@ import { delay } from '../support/until.ts';
 export const SORTED = { sortTarget: 4, sortOrder: 2, limit: 1, serializable: true };
 
 export class Workload {
+  #token: string | undefined = undefined;
   readonly #session: ClientHttp2Session;
 
   /** It ends when the member does. */
@@ -74,6 +76,13 @@ export class Workload {
     return this.#call('Lease/LeaseRevoke', rpc.encodeLeaseRevokeRequest({ id }));
   }
 
+  /** Later calls carry the token. */
+  async logIn(name: string, password: string): Promise<void> {
+    const message = framed(rpc.encodeAuthenticateRequest({ name, password }));
+    const response = await buffer(this.#open('Auth/Authenticate').end(message));
+    this.#token = rpc.decodeAuthenticateResponse(response.subarray(5)).token;
+  }
+
   close(): void {
     this.#session.destroy();
   }
@@ -101,6 +110,7 @@ export class Workload {
         ':method': 'POST',
         ':path': `/etcdserverpb.${method}`,
         'content-type': 'application/grpc',
+        ...(this.#token && { token: this.#token }),
       })
       .on('error', () => undefined);
   }

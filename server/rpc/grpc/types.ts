@@ -88,7 +88,7 @@ export interface GrpcCall {
   readonly startedMs: number;
   /** True once nothing more can be sent: answered, failed, cancelled or timed out. */
   readonly finished: boolean;
-  /** The time that the store has worked for it. That of a put or a read of one key is not taken. */
+  /** The time of the store's work and of password checks. A put or a read of one key has none. */
   readonly workMs: number;
   addWork(tookMs: number): void;
   /** Set before it is ended for its client to repeat it. */
