@@ -74,19 +74,25 @@ export function clientsPrinter(
   durationMs = 0,
 ): Printer<Counts<ClientsResponse>> {
   const name = (text: string): string => (text === '' ? '' : quoted(text));
+  const field = sortBy === 'leases' ? 'leaseSeconds' : sortBy;
+  // A column that only its own order has.
+  const extra = sortBy === 'leases' ? ['lease seconds'] : [];
+  const weigh = (row: ClientLoad): number =>
+    field === 'bytes' || field === 'time' ? weightOf(row, field) : row[field];
   const line = (row: ClientLoad): Line => ({
     names: [row.address, name(row.certificate), name(row.user)],
-    weight: sortBy === 'bytes' || sortBy === 'time' ? weightOf(row, sortBy) : row[sortBy],
+    weight: weigh(row),
     figures: [
       ...loadCells(row),
       `${row.watchers}`,
       timeText(row),
       isOld(row) ? '-' : `${row.leases}`,
+      ...extra.map(() => `${weigh(row)}`),
     ],
   });
   const head = ['address', 'certificate', 'user', 'requests', 'in', 'out', 'watchers'];
   return printerOf((counts) => {
-    const report = ranked([...head, 'time', 'leases'], counts, (count) =>
+    const report = ranked([...head, 'time', 'leases', ...extra], counts, (count) =>
       [{ ...count, address: 'total', certificate: '', user: '' }, ...count.clients].map(line),
     );
     if (sortBy !== 'time') return report;

@@ -2,35 +2,38 @@
 
 import { cpuUsage } from 'node:process';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
+import { decodeLeaseGrantRequest, decodeLeaseRevokeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
+import type { Lessor } from '../lease/lessor.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { GrpcCall, GrpcPeer } from '../rpc/grpc/types.ts';
 import type { ClientQuery } from './api.ts';
 import type { Counts } from './counts.ts';
 import { HeavyRows } from './heavy-rows.ts';
-import { LISTED_KEY_BYTES_MAX, STREAMS_PER_TURN } from './limits.ts';
+import { LISTED_KEY_BYTES_MAX, STREAMS_PER_TURN, WEIGHED_TTL_SECONDS_MAX } from './limits.ts';
 import { NO_LOAD, rounded, timeTap } from './time-tap.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface ClientDeps {
   readonly grpc: Pick<GrpcServer, 'addTap' | 'streams'>;
   readonly access: { nameOf(call: GrpcCall): string };
+  readonly lessor: Pick<Lessor, 'grantedTtlSeconds'>;
   readonly scheduler: Scheduler;
 }
 
-const ZERO = { ...NO_LOAD, watchers: 0, leases: 0 };
+const ZERO = { ...NO_LOAD, watchers: 0, leases: 0, leaseSeconds: 0 };
 
 const WEIGHED: Readonly<Record<ClientQuery['sortBy'], readonly (keyof typeof ZERO)[]>> = {
   bytes: ['receivedBytes', 'sentBytes'],
   time: ['timeUs'],
   requests: ['requests'],
   watchers: ['watchers'],
-  leases: ['leases'],
+  leases: ['leaseSeconds'],
 };
 
 /** A viewer without the root role sees only its own user's calls, also in the totals. */
 export async function countClients(
-  { grpc, access, scheduler }: ClientDeps,
+  { grpc, access, lessor, scheduler }: ClientDeps,
   counts: Counts,
   viewer: Viewer,
   { durationMs, limit, sortBy, byPort }: ClientQuery,
@@ -48,13 +51,19 @@ export async function countClients(
       names.set(call.peer, known);
     }
     rows.add(known.name, field, amount);
-    if (field !== 'requests') return;
-    if (call.path === '/etcdserverpb.Lease/LeaseGrant') rows.add(known.name, 'leases', 1);
-    if (call.path === '/etcdserverpb.Lease/LeaseRevoke') rows.add(known.name, 'leases', -1);
+  };
+  const tap = timeTap(add);
+  const onReceived = (call: GrpcCall, sizeBytes: number, message: Uint8Array): void => {
+    tap.onReceived(call, sizeBytes, message);
+    const isGrant = call.path === '/etcdserverpb.Lease/LeaseGrant';
+    if (!isGrant && call.path !== '/etcdserverpb.Lease/LeaseRevoke') return;
+    const sign = isGrant ? 1 : -1;
+    add(call, 'leases', sign);
+    add(call, 'leaseSeconds', sign * ttlSecondsOf(message, isGrant, lessor));
   };
   const usageBefore = cpuUsage();
   await counts.run(viewer, durationMs, () => {
-    const removeTap = grpc.addTap(timeTap(add));
+    const removeTap = grpc.addTap({ ...tap, onReceived });
     return async () => {
       removeTap();
       let seen = 0;
@@ -74,6 +83,18 @@ export async function countClients(
   const usage = cpuUsage(usageBefore);
   const processorUs = viewer.isAdmin ? usage.user + usage.system : 0;
   return { clients, ...rounded(rows.total), processorUs };
+}
+
+function ttlSecondsOf(message: Uint8Array, isGrant: boolean, lessor: ClientDeps['lessor']): number {
+  try {
+    const ttlSeconds = isGrant
+      ? decodeLeaseGrantRequest(message).ttl
+      : lessor.grantedTtlSeconds(decodeLeaseRevokeRequest(message).id);
+    return Math.min(Math.max(Number(ttlSeconds ?? 0), 0), WEIGHED_TTL_SECONDS_MAX);
+  } catch {
+    // The handler refuses a malformed request.
+    return 0;
+  }
 }
 
 function clipped(name: string): string {

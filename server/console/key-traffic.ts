@@ -86,7 +86,7 @@ export class KeyTraffic {
       if (!ranges.every(isReadable)) return;
       const keys = [...uses.keys()].filter((key) => key.startsWith(prefix)).map(listed);
       calls.set(call, { keys, parts: uses.size });
-      onReceived(call, call.message.length);
+      onReceived(call, call.message.length, call.message);
     };
     await this.#counts.run(viewer, durationMs, () => {
       const stop = this.#observe(observer);

@@ -36,7 +36,7 @@ import { asViewer, type Viewer } from './viewer.ts';
 
 export interface TopDeps extends ClientDeps {
   readonly store: MvccStore;
-  readonly lessor: Pick<Lessor, 'count'>;
+  readonly lessor: Pick<Lessor, 'count'> & ClientDeps['lessor'];
   readonly auth: AuthStore;
   readonly access: CallAccess & ClientDeps['access'];
   readonly kv: ServiceTable;

@@ -2,7 +2,7 @@
 
 import { delay, until } from '../support/until.ts';
 import { compact, type Party, ROOT_PASSWORD, type Site } from './site.ts';
-import { SORTED } from './workload.ts';
+import { SORTED, type Workload } from './workload.ts';
 
 /** By section of the manual. The texts are patterns for the first row. */
 interface Expected {
@@ -15,7 +15,7 @@ interface Expected {
 
 export interface Incident {
   /** `busyKey` is written often by the innocent client. */
-  stage(culprit: Party, site: Site, busyKey: string): Promise<void>;
+  stage(culprit: Party, site: Site, busyKey: string, innocent: Workload): Promise<void>;
   expected(culprit: Party): Expected;
   /** It goes on after `stage`, so earlier traces are not from its time. */
   readonly lasts?: boolean;
@@ -167,7 +167,16 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     expected: () => ({ memory: 'watchers' }),
   },
-  // The last one, because its leases stay.
+  // The last ones, because their leases stay.
+  'leases-beside-short-ones': {
+    async stage({ load }, _, __, innocent) {
+      innocent.repeat(50, () => times(15, () => innocent.grant(2)));
+      // Until the short ones expire as fast as they come.
+      await delay(3000);
+      load.repeat(50, () => times(8, () => load.grant(86_400)));
+    },
+    expected: () => ({ memory: 'leases' }),
+  },
   'leaked-leases': {
     async stage({ load }) {
       for (let i = 0; i < 30; i++) await times(500, () => load.grant(86_400));

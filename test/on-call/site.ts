@@ -87,7 +87,7 @@ export async function stage<T>(
   load.repeat(50, () => load.put(`${prefix}state`, 500));
   try {
     const act = async (): Promise<T> => {
-      await incident.stage(culprit, site, `${prefix}state`);
+      await incident.stage(culprit, site, `${prefix}state`, load);
       return await use(culprit);
     };
     const result = await (incident.needsAuth ? withAuth(site, load, act) : act());

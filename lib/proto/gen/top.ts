@@ -1367,6 +1367,8 @@ export interface ClientLoad {
   readonly watchers: number;
   readonly timeUs: number;
   readonly leases: number;
+  readonly leaseSeconds: number;
+  readonly connections: number;
 }
 
 export function createClientLoad(partial: Partial<ClientLoad> = {}): ClientLoad {
@@ -1380,6 +1382,8 @@ export function createClientLoad(partial: Partial<ClientLoad> = {}): ClientLoad 
     watchers: partial.watchers ?? 0,
     timeUs: partial.timeUs ?? 0,
     leases: partial.leases ?? 0,
+    leaseSeconds: partial.leaseSeconds ?? 0,
+    connections: partial.connections ?? 0,
   };
 }
 
@@ -1394,6 +1398,8 @@ export function readClientLoad(r: Reader, end: number): ClientLoad {
   let watchers = 0;
   let timeUs = 0;
   let leases = 0;
+  let leaseSeconds = 0;
+  let connections = 0;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -1433,12 +1439,20 @@ export function readClientLoad(r: Reader, end: number): ClientLoad {
         leases = r.int64();
         break;
       }
+      case 80: {
+        leaseSeconds = r.int64();
+        break;
+      }
+      case 88: {
+        connections = r.int64();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('ClientLoad: field beyond the end');
-  return { address, certificate, user, requests, receivedBytes, sentBytes, watchers, timeUs, leases };
+  return { address, certificate, user, requests, receivedBytes, sentBytes, watchers, timeUs, leases, leaseSeconds, connections };
 }
 
 export function decodeClientLoad(
@@ -1460,6 +1474,8 @@ export function sizeClientLoad(m: ClientLoad): number {
   if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
   if (m.timeUs !== 0) size += 1 + sizeInt64(m.timeUs);
   if (m.leases !== 0) size += 1 + sizeInt64(m.leases);
+  if (m.leaseSeconds !== 0) size += 1 + sizeInt64(m.leaseSeconds);
+  if (m.connections !== 0) size += 1 + sizeInt64(m.connections);
   return size;
 }
 
@@ -1501,6 +1517,14 @@ export function writeClientLoad(m: ClientLoad, out: Uint8Array, offset: number):
     out[o++] = 72;
     o = writeInt64(m.leases, out, o);
   }
+  if (m.leaseSeconds !== 0) {
+    out[o++] = 80;
+    o = writeInt64(m.leaseSeconds, out, o);
+  }
+  if (m.connections !== 0) {
+    out[o++] = 88;
+    o = writeInt64(m.connections, out, o);
+  }
   return o;
 }
 
@@ -1518,6 +1542,9 @@ export interface ClientsResponse {
   readonly watchers: number;
   readonly timeUs: number;
   readonly leases: number;
+  readonly processorUs: number;
+  readonly leaseSeconds: number;
+  readonly connections: number;
 }
 
 export function createClientsResponse(partial: Partial<ClientsResponse> = {}): ClientsResponse {
@@ -1529,6 +1556,9 @@ export function createClientsResponse(partial: Partial<ClientsResponse> = {}): C
     watchers: partial.watchers ?? 0,
     timeUs: partial.timeUs ?? 0,
     leases: partial.leases ?? 0,
+    processorUs: partial.processorUs ?? 0,
+    leaseSeconds: partial.leaseSeconds ?? 0,
+    connections: partial.connections ?? 0,
   };
 }
 
@@ -1541,6 +1571,9 @@ export function readClientsResponse(r: Reader, end: number): ClientsResponse {
   let watchers = 0;
   let timeUs = 0;
   let leases = 0;
+  let processorUs = 0;
+  let leaseSeconds = 0;
+  let connections = 0;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -1573,12 +1606,24 @@ export function readClientsResponse(r: Reader, end: number): ClientsResponse {
         leases = r.int64();
         break;
       }
+      case 64: {
+        processorUs = r.int64();
+        break;
+      }
+      case 72: {
+        leaseSeconds = r.int64();
+        break;
+      }
+      case 80: {
+        connections = r.int64();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('ClientsResponse: field beyond the end');
-  return { clients, requests, receivedBytes, sentBytes, watchers, timeUs, leases };
+  return { clients, requests, receivedBytes, sentBytes, watchers, timeUs, leases, processorUs, leaseSeconds, connections };
 }
 
 export function decodeClientsResponse(
@@ -1601,6 +1646,9 @@ export function sizeClientsResponse(m: ClientsResponse): number {
   if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
   if (m.timeUs !== 0) size += 1 + sizeInt64(m.timeUs);
   if (m.leases !== 0) size += 1 + sizeInt64(m.leases);
+  if (m.processorUs !== 0) size += 1 + sizeInt64(m.processorUs);
+  if (m.leaseSeconds !== 0) size += 1 + sizeInt64(m.leaseSeconds);
+  if (m.connections !== 0) size += 1 + sizeInt64(m.connections);
   return size;
 }
 
@@ -1634,6 +1682,18 @@ export function writeClientsResponse(m: ClientsResponse, out: Uint8Array, offset
   if (m.leases !== 0) {
     out[o++] = 56;
     o = writeInt64(m.leases, out, o);
+  }
+  if (m.processorUs !== 0) {
+    out[o++] = 64;
+    o = writeInt64(m.processorUs, out, o);
+  }
+  if (m.leaseSeconds !== 0) {
+    out[o++] = 72;
+    o = writeInt64(m.leaseSeconds, out, o);
+  }
+  if (m.connections !== 0) {
+    out[o++] = 80;
+    o = writeInt64(m.connections, out, o);
   }
   return o;
 }

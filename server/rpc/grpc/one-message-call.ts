@@ -122,8 +122,9 @@ abstract class OneMessageCall extends ServerCall implements DelayedCall {
       this.failTooLarge(sizeBytes);
       return;
     }
-    this.countReceived(sizeBytes);
-    this.#run(bytes.subarray(MESSAGE_PREFIX_BYTES));
+    const message = bytes.subarray(MESSAGE_PREFIX_BYTES);
+    this.countReceived(sizeBytes, message);
+    this.#run(message);
   }
 
   #gather(bytes: Uint8Array): void {

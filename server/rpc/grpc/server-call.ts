@@ -251,7 +251,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       }
       message = opened;
     }
-    this.countReceived(message.length);
+    this.countReceived(message.length, message);
     return message;
   }
 
@@ -261,11 +261,11 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     for (let i = 0; i < taps.length; i++) taps[i]?.onWork(this, tookMs);
   }
 
-  protected countReceived(sizeBytes: number): void {
+  protected countReceived(sizeBytes: number, message: Uint8Array): void {
     this.entry.metrics.received.inc();
     this.server.bytes.received.add(sizeBytes);
     const { taps } = this.server;
-    for (let i = 0; i < taps.length; i++) taps[i]?.onReceived?.(this, sizeBytes);
+    for (let i = 0; i < taps.length; i++) taps[i]?.onReceived?.(this, sizeBytes, message);
   }
 
   protected countSent(sizeBytes: number): void {

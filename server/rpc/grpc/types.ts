@@ -71,7 +71,8 @@ export interface CallRecord {
 
 /** Sees the size of every message and the work for every call, while `etcdctl top` counts. */
 export interface MessageTap {
-  onReceived?(call: GrpcCall, sizeBytes: number): void;
+  /** The message is valid only until this returns. */
+  onReceived?(call: GrpcCall, sizeBytes: number, message: Uint8Array): void;
   onSent(call: GrpcCall, sizeBytes: number): void;
   onWork(call: GrpcCall, tookMs: number): void;
 }
