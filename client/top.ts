@@ -70,7 +70,7 @@ export interface TopHistoryOptions extends PrefixSizesOptions {
 /** How {@link Top.clients} groups and ranks clients. */
 export interface TopClientsOptions extends Omit<HotKeysOptions, 'prefix'> {
   /** What to rank by (default: "bytes", received and sent). */
-  readonly sortBy?: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases';
+  readonly sortBy?: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases' | 'connections';
   /** Gives each connection a row of its own (default: false). */
   readonly byPort?: boolean;
 }

@@ -78,7 +78,7 @@ export const topCommand: Command = {
           name: 'sort-by',
           kind: 'text',
           initial: 'bytes',
-          usage: 'bytes, time, requests, watchers or leases',
+          usage: 'bytes, time, requests, watchers, leases or connections',
         },
         {
           name: 'ports',
@@ -120,7 +120,14 @@ async function keys(invocation: Invocation): Promise<void> {
 
 async function clients(invocation: Invocation): Promise<void> {
   if (invocation.args.length > 0) throw badArgs('top clients accepts no arguments');
-  const sortBy = orderOf(invocation, ['bytes', 'time', 'requests', 'watchers', 'leases']);
+  const sortBy = orderOf(invocation, [
+    'bytes',
+    'time',
+    'requests',
+    'watchers',
+    'leases',
+    'connections',
+  ]);
   const printer = clientsPrinter(sortBy, invocation.flags.durationMs('duration'));
   await count(invocation, printer, (top, endpoint, options) =>
     top.clients(endpoint, { ...options, sortBy, byPort: invocation.flags.bool('ports') }),

@@ -70,13 +70,13 @@ export function keyBytesPrinter(sortBy: 'bytes' | 'time'): Printer<Counts<KeyByt
 }
 
 export function clientsPrinter(
-  sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases',
+  sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases' | 'connections',
   durationMs = 0,
 ): Printer<Counts<ClientsResponse>> {
   const name = (text: string): string => (text === '' ? '' : quoted(text));
   const field = sortBy === 'leases' ? 'leaseSeconds' : sortBy;
   // A column that only its own order has.
-  const extra = sortBy === 'leases' ? ['lease seconds'] : [];
+  const extra = sortBy === 'leases' ? ['lease seconds'] : sortBy === 'connections' ? [sortBy] : [];
   const weigh = (row: ClientLoad): number =>
     field === 'bytes' || field === 'time' ? weightOf(row, field) : row[field];
   const line = (row: ClientLoad): Line => ({

@@ -208,7 +208,7 @@ export interface HistorySizes extends HistorySum {
 }
 
 export interface ClientQuery extends Omit<HotQuery, 'prefix'> {
-  readonly sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases';
+  readonly sortBy: 'bytes' | 'time' | 'requests' | 'watchers' | 'leases' | 'connections';
   readonly byPort: boolean;
 }
 

@@ -1,4 +1,4 @@
-// Counts load, watchers and leases by client. Nothing is kept per client between counts.
+// Counts load, watchers, leases and connections by client. Nothing is kept between counts.
 
 import { cpuUsage } from 'node:process';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
@@ -15,13 +15,13 @@ import { NO_LOAD, rounded, timeTap } from './time-tap.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface ClientDeps {
-  readonly grpc: Pick<GrpcServer, 'addTap' | 'streams'>;
+  readonly grpc: Pick<GrpcServer, 'addTap' | 'streams' | 'peers'>;
   readonly access: { nameOf(call: GrpcCall): string };
   readonly lessor: Pick<Lessor, 'grantedTtlSeconds'>;
   readonly scheduler: Scheduler;
 }
 
-const ZERO = { ...NO_LOAD, watchers: 0, leases: 0, leaseSeconds: 0 };
+const ZERO = { ...NO_LOAD, watchers: 0, leases: 0, leaseSeconds: 0, connections: 0 };
 
 const WEIGHED: Readonly<Record<ClientQuery['sortBy'], readonly (keyof typeof ZERO)[]>> = {
   bytes: ['receivedBytes', 'sentBytes'],
@@ -29,6 +29,7 @@ const WEIGHED: Readonly<Record<ClientQuery['sortBy'], readonly (keyof typeof ZER
   requests: ['requests'],
   watchers: ['watchers'],
   leases: ['leaseSeconds'],
+  connections: ['connections'],
 };
 
 /** A viewer without the root role sees only its own user's calls, also in the totals. */
@@ -40,18 +41,19 @@ export async function countClients(
 ): Promise<ClientsResponse> {
   const rows = new HeavyRows(ZERO, WEIGHED[sortBy]);
   const names = new WeakMap<GrpcPeer, { readonly user: string; readonly name: string }>();
-  const add = (call: GrpcCall, field: keyof typeof ZERO, amount: number): void => {
-    const user = call.account?.user ?? access.nameOf(call);
+  const addTo = (peer: GrpcPeer, user: string, field: keyof typeof ZERO, amount: number): void => {
     if (!viewer.isAdmin && user !== viewer.user) return;
-    let known = names.get(call.peer);
+    let known = names.get(peer);
     if (known?.user !== user) {
-      const { remoteAddress, commonName } = call.peer;
+      const { remoteAddress, commonName } = peer;
       const address = byPort ? remoteAddress : remoteAddress.replace(/:\d+$/, '');
       known = { user, name: JSON.stringify([address, clipped(commonName), clipped(user)]) };
-      names.set(call.peer, known);
+      names.set(peer, known);
     }
     rows.add(known.name, field, amount);
   };
+  const add = (call: GrpcCall, field: keyof typeof ZERO, amount: number): void =>
+    addTo(call.peer, call.account?.user ?? access.nameOf(call), field, amount);
   const tap = timeTap(add);
   const onReceived = (call: GrpcCall, sizeBytes: number, message: Uint8Array): void => {
     tap.onReceived(call, sizeBytes, message);
@@ -73,6 +75,12 @@ export async function countClients(
         if (++seen % STREAMS_PER_TURN === 0)
           await new Promise<void>((done) => scheduler.soon(done));
         viewer.signal.throwIfAborted();
+      }
+      // Other orders would gain a row for each idle client.
+      for (const peer of sortBy === 'connections' ? grpc.peers() : []) {
+        addTo(peer, '', 'connections', 1);
+        if (++seen % STREAMS_PER_TURN === 0)
+          await new Promise<void>((done) => scheduler.soon(done));
       }
     };
   });

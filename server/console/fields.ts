@@ -120,7 +120,7 @@ export function clientQueryOf(request: unknown): ClientQuery {
   return {
     durationMs: integer(request, 'durationMs', 1, HOT_DURATION_MS_MAX),
     limit: integer(request, 'limit', 1, ROWS_MAX),
-    sortBy: orderOf(request, ['bytes', 'time', 'requests', 'watchers', 'leases']),
+    sortBy: orderOf(request, ['bytes', 'time', 'requests', 'watchers', 'leases', 'connections']),
     byPort: fieldOf(request, 'byPort') === true,
   };
 }

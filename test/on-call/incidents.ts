@@ -10,7 +10,7 @@ interface Expected {
   /** The culprit's address must also be first. */
   readonly load?: { readonly key?: string };
   readonly trace?: string;
-  readonly memory?: 'watchers' | 'leases';
+  readonly memory?: 'watchers' | 'leases' | 'connections';
 }
 
 export interface Incident {
@@ -23,7 +23,7 @@ export interface Incident {
   readonly needsAuth?: boolean;
   /** A learner serves it, if there is one. */
   readonly readsOnly?: boolean;
-  /** A proxy serves its watchers from one of its own, so the members have no such incident. */
+  /** A proxy shares its own watcher or connection, so the members have no such incident. */
   readonly isSharedByProxy?: boolean;
 }
 
@@ -166,6 +166,13 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       );
     },
     expected: () => ({ memory: 'watchers' }),
+  },
+  'leaked-connections': {
+    isSharedByProxy: true,
+    async stage({ load, prefix }) {
+      load.repeat(100, () => times(5, () => load.connect().list(prefix)));
+    },
+    expected: () => ({ memory: 'connections' }),
   },
   // The last ones, because their leases stay.
   'leases-beside-short-ones': {

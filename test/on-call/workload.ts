@@ -15,12 +15,14 @@ export const SORTED = { sortTarget: 4, sortOrder: 2, limit: 1, serializable: tru
 export class Workload {
   #token: string | undefined = undefined;
   readonly #session: ClientHttp2Session;
+  readonly #another: () => Workload;
 
   /** It ends when the member does. */
   constructor(
     { url, clientPort: port }: Pick<TestMember, 'url' | 'clientPort'>,
     localAddress = '127.0.0.1',
   ) {
+    this.#another = () => new Workload({ url, clientPort: port }, localAddress);
     const socket = createConnection({ host: '127.0.0.1', port, localAddress });
     this.#session = connect(url, { createConnection: () => socket, maxSessionMemory: 1000 }).on(
       'error',
@@ -81,6 +83,13 @@ export class Workload {
     const message = framed(rpc.encodeAuthenticateRequest({ name, password }));
     const response = await buffer(this.#open('Auth/Authenticate').end(message));
     this.#token = rpc.decodeAuthenticateResponse(response.subarray(5)).token;
+  }
+
+  /** Opens another connection from the same address, which ends with this one. */
+  connect(): Workload {
+    const other = this.#another();
+    this.#session.setMaxListeners(0).once('close', () => other.close());
+    return other;
   }
 
   close(): void {

@@ -184,3 +184,6 @@ export const COUNTED_STALL_MS_MIN = 5000;
 
 /** More often than Prometheus usually scrapes. */
 export const FREE_SPACE_POLL_MS = 5000;
+
+/** 3,000 gRPC connections without TLS add 66 MB to the resident memory. */
+export const CONNECTION_BYTES = 22_000;

@@ -1,20 +1,20 @@
 // The metrics of a member's alarms, late heartbeats, free disk space and memory budget.
 
-import type { ClientMemory } from '../../../lib/base/client-memory.ts';
 import { memoryUsesOf } from '../../../lib/base/memory-budget.ts';
 import type { Gauge } from '../../../lib/base/metrics.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { WATCHER_BYTES } from '../../mvcc/limits.ts';
-import { FREE_SPACE_POLL_MS } from '../parts/limits.ts';
+import type { GrpcServer } from '../../rpc/grpc/grpc-server.ts';
+import { CONNECTION_BYTES, FREE_SPACE_POLL_MS } from '../parts/limits.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { alarmName } from './maintenance.ts';
 
-export function registerHealthMetrics(member: MemberParts, memory: ClientMemory): void {
+export function registerHealthMetrics(member: MemberParts, grpc: GrpcServer): void {
   registerAlarms(member);
   countLateHeartbeats(member);
   registerFreeSpace(member);
-  registerMemory(member, memory);
+  registerMemory(member, grpc);
 }
 
 function registerAlarms({ registry, alarms }: MemberParts): void {
@@ -61,7 +61,8 @@ function registerFreeSpace({ host, storage: { files }, registry }: MemberParts):
   host.scheduler.every(FREE_SPACE_POLL_MS, () => void poll());
 }
 
-function registerMemory(member: MemberParts, memory: ClientMemory): void {
+function registerMemory(member: MemberParts, grpc: GrpcServer): void {
+  const { memory } = grpc;
   const { registry, store, raft, logShares } = member;
   const budget = findMemoryBudget(member.config);
   const show = (name: string, help: string, uses: Readonly<Record<string, number>>): void => {
@@ -79,6 +80,7 @@ function registerMemory(member: MemberParts, memory: ClientMemory): void {
       keys: store.index.memoryBytes,
       watchers: store.stats.watchers * WATCHER_BYTES,
       leases: member.lessor.memoryBytes,
+      connections: grpc.sessionCount * CONNECTION_BYTES,
       valueCache: store.cache.sizeBytes,
       raftLog: raft.logBytes,
       requests: memory.requests.heldBytes,

@@ -153,7 +153,7 @@ export function createServices(
   grpc.register(createHealthService(health));
   reportOutages(member.disk, health, grpc);
   registerMemberMetrics(member);
-  registerHealthMetrics(member, grpc.memory);
+  registerHealthMetrics(member, grpc);
   const parts = { grpc, reader, passwords, recent, tenancy, auditor, areWritesStuck };
   const http = createHttp(member, logging, parts);
   return { grpc, top, health, tenancy, auditor, ...http };

@@ -154,6 +154,11 @@ export class GrpcServer implements SessionServer {
     }
   }
 
+  /** The peers of the open connections. They may come and go during the iteration. */
+  *peers(): Iterable<GrpcPeer> {
+    for (const { peer } of this.#sessions) yield peer;
+  }
+
   /** Returns the function that removes the tap. */
   addTap(tap: MessageTap): () => void {
     this.taps = [...this.taps, tap];
