@@ -100,7 +100,7 @@ export function clientsPrinter(
   });
 }
 
-/** A member also applies the writes that the others counted, so their time is an explanation too. */
+/** A member also applies the writes that the others counted, so their time explains some. */
 function unexplainedNotes(counts: Counts<ClientsResponse>, durationMs: number): string {
   const countedUs = counts.reduce((sum, { timeUs }) => sum + timeUs, 0);
   const floorUs = Math.max(countedUs, 1000 * durationMs * LOADED_CORE_FRACTION);

@@ -41,15 +41,14 @@ function follow(words: string, endpoint: string, log = '', more = {}): Promise<O
         ETCDCTL_ENDPOINTS: endpoint,
         ...more,
       };
-      const command = line.replace('10.0.0.1:2379', endpoint);
+      const command = line.replace('10.0.0.1:2379', endpoint).replace('pause in 60', 'pause in 4');
       return run('bash', ['-c', command], { cwd, env, timeoutMs: 120_000 });
     };
     const lines = commandsOf(block('docs/troubleshooting.md', words));
-    if (lines.some((line) => line.includes('--cluster')))
-      return await Promise.all(lines.map(start));
-    const outputs: Output[] = [];
-    for (const line of lines) outputs.push(await start(line));
-    return outputs;
+    const outputs: (Output | Promise<Output>)[] = [];
+    for (const line of lines)
+      outputs.push(line.includes('--cluster') ? start(line) : await start(line));
+    return await Promise.all(outputs);
   });
 }
 
@@ -105,13 +104,19 @@ async function diagnose(site: Site, incident: Incident, culprit: Party, logFrom:
     assert.match(stdout.split('\n')[0], blamed, stdout);
   }
   if (memory !== undefined) {
-    const [uses, watchers, leases] = await count(site, '--sort-by=watchers', site.serving);
+    const [uses, watchers, leases, connections] = await count(
+      site,
+      '--sort-by=watchers',
+      site.serving,
+    );
     if (site.proxy !== undefined && incident.isSharedByProxy) {
-      assert.match(watchers.stdout, /total .* B │ +[0-9] │ +\d+ ms/);
+      if (memory === 'watchers') assert.match(watchers.stdout, /total .*B │ +[0-9] │ +\d+ ms/);
+      else assert.doesNotMatch(connections.stdout, /\d\d\d │$/m);
       return;
     }
-    assert.match(uses.stdout, new RegExp(`^\\S+use="${memory}"`));
-    expectFirst(memory === 'leases' ? leases : watchers, ` ${address} `);
+    assert.match(uses.stdout, /^-?\d+ \d+ process_resident_memory_bytes$/m);
+    assert.equal(/use="(?!raftLog|valueCache)(\w+)"/.exec(uses.stdout)?.[1], memory, uses.stdout);
+    expectFirst({ watchers, leases, connections }[memory], ` ${address} `);
   }
 }
 

@@ -158,12 +158,15 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'leaked-watchers': {
     isSharedByProxy: true,
     async stage({ load, prefix }, { serving, proxy }) {
-      load.watch(`${prefix}state`, 40_000).resume();
+      // The keys are larger than the watchers, but do not grow.
+      await load.fill(prefix, 30_000, 1);
+      load.watch(`${prefix}state`, 1000).resume();
       await until('the watchers', async () =>
-        (proxy ? /watcher_total 1\n/ : /watcher_total 40000/).test(
+        (proxy ? /watcher_total 1\n/ : /watcher_total 1000/).test(
           await serving.whenProbed('/metrics', 200),
         ),
       );
+      load.repeat(250, async () => load.watch(`${prefix}state`, 100).resume());
     },
     expected: () => ({ memory: 'watchers' }),
   },
@@ -187,7 +190,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'leaked-leases': {
     async stage({ load }) {
       for (let i = 0; i < 30; i++) await times(500, () => load.grant(86_400));
-      load.repeat(100, () => load.grant(86_400));
+      load.repeat(50, () => times(8, () => load.grant(86_400)));
     },
     expected: () => ({ database: { part: '\\d+ leases' }, memory: 'leases' }),
   },
