@@ -69,7 +69,7 @@ export class WatchGroups {
       // Events may have passed during the check. A watcher from now on then begins after them.
       const startAt = (watch: SharedWatch<PlacedWatcher>): number =>
         watcher.nextRevision || Math.max(header.revision, watch.passedRevision) + 1;
-      const watch = watches?.find(startAt) ?? next;
+      const watch = watches?.find(startAt);
       if (watch !== undefined) {
         const start = startAt(watch);
         const revision = watcher.nextRevision === 0 ? start - 1 : header.revision;
@@ -80,7 +80,8 @@ export class WatchGroups {
     }
     // An outage fails every check, and a stream creates its watches one at a time. `next` was
     // opened after the watcher arrived, so with the same token its creation is a check too.
-    if (next?.first.token === watcher.token) this.#join(watcher, { watch: next, group });
+    const mayShare = header !== undefined || next?.first.token === watcher.token;
+    if (next !== undefined && mayShare) this.#join(watcher, { watch: next, group });
     else this.#open(watcher, group);
   }
 

@@ -234,9 +234,7 @@ it.each([
   rig.sources[1].event(11);
   rig.sources[1].event(12);
   await settle();
-  expect(told(members.slice(1))).toEqual([
-    `created at ${isAnswered ? 10 : 11}, event 11, event 12`,
-  ]);
+  expect(told(members.slice(1))).toEqual(['created at 11, event 11, event 12']);
 });
 
 it('admits a refused watcher by no creation with another token or from before it came', async () => {
