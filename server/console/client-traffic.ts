@@ -55,13 +55,17 @@ export async function countClients(
   const add = (call: GrpcCall, field: keyof typeof ZERO, amount: number): void =>
     addTo(call.peer, call.account?.user ?? access.nameOf(call), field, amount);
   const tap = timeTap(add);
+  const lastTtls = new WeakMap<GrpcPeer, number>();
   const onReceived = (call: GrpcCall, sizeBytes: number, message: Uint8Array): void => {
     tap.onReceived(call, sizeBytes, message);
     const isGrant = call.path === '/etcdserverpb.Lease/LeaseGrant';
     if (!isGrant && call.path !== '/etcdserverpb.Lease/LeaseRevoke') return;
     const sign = isGrant ? 1 : -1;
     add(call, 'leases', sign);
-    add(call, 'leaseSeconds', sign * ttlSecondsOf(message, isGrant, lessor));
+    // A member may get a revocation before it has applied the grant.
+    const ttlSeconds = ttlSecondsOf(message, isGrant, lessor) || (lastTtls.get(call.peer) ?? 0);
+    lastTtls.set(call.peer, ttlSeconds);
+    add(call, 'leaseSeconds', sign * ttlSeconds);
   };
   const usageBefore = cpuUsage();
   await counts.run(viewer, durationMs, () => {

@@ -100,5 +100,5 @@ export const GATEWAY_FACTOR = 4;
 /** What a lease adds to the reported size of the database, as measured with generated IDs. */
 export const LEASE_RECORD_BYTES = 55;
 
-/** A year is as good as for ever, and keeps the sums of TTLs exact. */
-export const WEIGHED_TTL_SECONDS_MAX: number = 365 * 86_400;
+/** Longer leases all outlast an incident, and a single one must not outweigh a leak of many. */
+export const WEIGHED_TTL_SECONDS_MAX = 600;
