@@ -44,3 +44,6 @@ export const LEADING_FRACTION = 0.25;
 
 /** A member that uses less of a core is not loaded, and its timers explain much of that. */
 export const LOADED_CORE_FRACTION = 0.1;
+
+/** With its log and the store's threads, a flood of writes takes up to six times its `TIME`. */
+export const UNEXPLAINED_TIME_FACTOR = 8;

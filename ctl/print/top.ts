@@ -11,7 +11,7 @@ import type {
   KeyBytesResponse,
   PrefixSizesResponse,
 } from '../../lib/proto/gen/top.ts';
-import { LEADING_FRACTION, LOADED_CORE_FRACTION } from '../limits.ts';
+import { LEADING_FRACTION, LOADED_CORE_FRACTION, UNEXPLAINED_TIME_FACTOR } from '../limits.ts';
 import type { Json } from './go-json.ts';
 import { humanSize, quoted } from './go-text.ts';
 import type { Printer } from './printer.ts';
@@ -103,7 +103,10 @@ export function clientsPrinter(
 /** A member also applies the writes that the others counted, so their time explains some. */
 function unexplainedNotes(counts: Counts<ClientsResponse>, durationMs: number): string {
   const countedUs = counts.reduce((sum, { timeUs }) => sum + timeUs, 0);
-  const floorUs = Math.max(countedUs, 1000 * durationMs * LOADED_CORE_FRACTION);
+  const floorUs = Math.max(
+    UNEXPLAINED_TIME_FACTOR * countedUs,
+    1000 * durationMs * LOADED_CORE_FRACTION,
+  );
   return counts
     .filter(({ processorUs, timeUs }) => processorUs - timeUs > floorUs)
     .map(

@@ -13,7 +13,7 @@ import type { Identity, PasswordSource, StoredPassword } from '../auth/types.ts'
 import type { Proposer } from '../node/api.ts';
 import type { CallAccess } from './access.ts';
 import type { UnaryCall } from './grpc/types.ts';
-import { LOGIN_TRIES_MAX } from './limits.ts';
+import { LOGIN_TRIES_MAX, PASSWORD_WORK_FRACTION } from './limits.ts';
 import { isClientV3, LOGIN_ENDING } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
@@ -209,7 +209,7 @@ export function passwordClient(call: UnaryCall, user = ''): PasswordClient {
   return {
     name: addressOwner(call.peer.remoteAddress),
     user,
-    addWork: (tookMs) => call.addWork(tookMs),
+    addWork: (tookMs) => call.addWork(PASSWORD_WORK_FRACTION * tookMs),
     get finished() {
       return call.finished;
     },

@@ -151,3 +151,9 @@ export const TRACED_WORK_MS_MIN = 5;
 
 /** A key in a trace is cut to this; it is more than Kubernetes' usual ones. */
 export const TRACED_KEY_BYTES_MAX = 256;
+
+/**
+ * The part of a password check that counts as its call's work. Writes count only part of their cost
+ * too, and an occasional login must not outrank a flood of them.
+ */
+export const PASSWORD_WORK_FRACTION: number = 1 / 4;

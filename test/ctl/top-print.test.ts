@@ -42,6 +42,8 @@ it("says when the clients do not explain most of a busy member's processor time"
     );
   expect(notes([20, 200], [5, 4000])).toMatch(/^[^\n]*m1 used 4000 ms .* explain 5 ms.\n$/);
   expect(notes([3000, 4000], [0, 2000])).toBe('');
+  // A flood of puts.
+  expect(notes([387, 917])).toBe('');
 });
 
 it('divides the size of the database, and expands only without --depth', () => {
