@@ -177,7 +177,6 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     expected: () => ({ memory: 'connections' }),
   },
-  // The last ones, because their leases stay.
   'leases-beside-short-ones': {
     async stage({ load }, _, __, innocent) {
       innocent.repeat(50, () => times(15, () => innocent.grant(2)));

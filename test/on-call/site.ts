@@ -118,6 +118,16 @@ async function withAuth<T>({ asked }: Site, innocent: Workload, act: () => Promi
 async function clear({ asked, serving }: Site): Promise<void> {
   serving.disk.heal();
   await asked.client.kv.delete('/', { prefix: true });
+  // Leases would count in the size, and their expiry would hide the growth in the next incident.
+  await until('no leases', async () => {
+    const { leases } = await asked.client.leases.list();
+    while (leases.length > 0) {
+      await Promise.allSettled(
+        leases.splice(0, 500).map(({ id }) => asked.client.leases.revoke(id)),
+      );
+    }
+    return (await asked.client.leases.list()).leases.length === 0;
+  });
   await compact(asked);
   // The scans of a proxy go to the culprit's member.
   for (const { client, url } of [asked, serving]) {
