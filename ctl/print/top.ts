@@ -1,4 +1,5 @@
 // Printers for `etcdctl top`. Keys are quoted, because they may contain control characters.
+import { equalBytes } from '../../lib/base/bytes.ts';
 import type {
   ClientLoad,
   ClientsResponse,
@@ -9,6 +10,7 @@ import type {
   HotKeysResponse,
   KeyBytes,
   KeyBytesResponse,
+  PrefixSize,
   PrefixSizesResponse,
 } from '../../lib/proto/gen/top.ts';
 import { LEADING_FRACTION, LOADED_CORE_FRACTION, UNEXPLAINED_TIME_FACTOR } from '../limits.ts';
@@ -30,6 +32,12 @@ interface Line {
   readonly names: readonly string[];
   readonly weight: number;
   readonly figures: readonly string[];
+}
+
+/** A prefix, with the figure that ranks it. */
+interface Share {
+  readonly name: Uint8Array;
+  readonly weight: number;
 }
 
 function printerOf<Answer>(report: (answer: Answer) => Report): Printer<Answer> {
@@ -116,18 +124,22 @@ function unexplainedNotes(counts: Counts<ClientsResponse>, durationMs: number): 
     .join('');
 }
 
-/** With `descends`, the table starts with the expanded prefixes, if there are any. */
+/** With `descends`, a prefix that holds nearly everything is shown with its parts. */
 export function prefixSizesPrinter(descends: boolean): Printer<PrefixSizesResponse> {
+  const share = (row: PrefixSize): Share => ({ name: row.prefix, weight: row.sizeBytes });
   return printerOf(({ prefixes, expanded, keyCount, sizeBytes, database }) => {
-    const shown = withLevel(descends ? expanded : [], prefixes, (row) => row.prefix);
     const rows = [
-      ...shown.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
+      ...prefixes.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
       ['total', `${keyCount}`, humanSize(sizeBytes)],
     ];
-    const notes =
-      spreadNote(shown[0]?.sizeBytes, sizeBytes) +
-      databaseNote(database, [[sizeBytes, 'current values']], 'history and overhead');
-    return { head: ['prefix', 'keys', 'size'], rows, notes };
+    const notes = databaseNote(database, [[sizeBytes, 'current values']], 'history and overhead');
+    return withParts(
+      { head: ['prefix', 'keys', 'size'], rows, notes },
+      prefixes.map(share).at(0),
+      descends ? expanded.map(share) : [],
+      sizeBytes,
+      humanSize,
+    );
   });
 }
 
@@ -140,32 +152,58 @@ export function historyPrinter(
     `${row.revisions}`,
     humanSize(row.historyBytes),
   ];
+  const field = sortBy === 'bytes' ? 'historyBytes' : 'revisions';
+  const share = (row: HistorySize): Share => ({ name: row.name, weight: row[field] });
   return printerOf(({ prefixes, expanded, keys, database, ...total }) => {
-    const shown = withLevel(descends ? expanded : [], prefixes, (row) => row.name);
     const rows = [
-      ...shown.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
+      ...prefixes.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
       ...keys.map((row) => ['key', quoted(row.name), ...cells(row)]),
       ['total', '', ...cells(total)],
     ];
-    const field = sortBy === 'bytes' ? 'historyBytes' : 'revisions';
     const parts: Part[] = [
       [total.historyBytes, 'history'],
       [total.sizeBytes, 'current values'],
     ];
-    const notes =
-      spreadNote(shown[0]?.[field], total[field]) + databaseNote(database, parts, 'overhead');
-    return { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows, notes };
+    const notes = databaseNote(database, parts, 'overhead');
+    return withParts(
+      { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows, notes },
+      prefixes.map(share).at(0),
+      descends ? expanded.map(share) : [],
+      total[field],
+      sortBy === 'bytes' ? humanSize : (count) => `${count} revisions`,
+    );
   });
 }
 
-/** Programs look for the rows of the fixed level, so those that are missing follow the others. */
-function withLevel<Row>(
-  expanded: readonly Row[],
-  level: readonly Row[],
-  nameOf: (row: Row) => Uint8Array,
-): Row[] {
-  const names = new Set(expanded.map((row) => quoted(nameOf(row))));
-  return [...expanded, ...level.filter((row) => !names.has(quoted(nameOf(row))))];
+/**
+ * Names the largest part of the first prefix in a further column, and all its parts in the notes.
+ * The parts get no rows, because programs sum the rows or take the first.
+ */
+function withParts(
+  { head, rows, notes }: Report,
+  first: Share | undefined,
+  expanded: readonly Share[],
+  whole: number,
+  textOf: (weight: number) => string,
+): Report {
+  const parts = expanded.filter(
+    ({ name }) => first && equalBytes(name.subarray(0, first.name.length), first.name),
+  );
+  const [largest] = parts;
+  if (first === undefined || largest === undefined)
+    return { head, rows, notes: spreadNote(first?.weight, whole) + notes };
+  const spread = largest.weight < LEADING_FRACTION * whole ? 'No part stands out.\n' : '';
+  const heading = `The largest parts of ${quoted(first.name)}, with their shares of the total:\n`;
+  const cell = `${quoted(largest.name)} ${percentText(largest.weight, whole)}`;
+  const lines = parts.map(
+    ({ name, weight }) =>
+      `  ${percentText(weight, whole).padStart(4)}  ${quoted(name)}  ${textOf(weight)}\n`,
+  );
+  return {
+    head: [...head, 'largest part'],
+    rows: rows.map((row, i) => [...row, i === 0 ? cell : '']),
+    notes: spread + notes + heading + lines.join(''),
+  };
 }
 
 /**
@@ -202,7 +240,11 @@ function spreadNote(first: number | undefined, whole: number): string {
   if (first === undefined) return '';
   if (whole <= 0) return 'No row stands out: there is nothing to rank by.\n';
   if (first >= LEADING_FRACTION * whole) return '';
-  return `No row stands out: the first has ${Math.round((100 * first) / whole)}% of the total.\n`;
+  return `No row stands out: the first has ${percentText(first, whole)} of the total.\n`;
+}
+
+function percentText(part: number, whole: number): string {
+  return `${Math.round((100 * part) / whole)}%`;
 }
 
 type Part = [sizeBytes: number, name: string];

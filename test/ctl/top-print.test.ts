@@ -46,43 +46,60 @@ it("says when the clients do not explain most of a busy member's processor time"
   expect(notes([387, 917])).toBe('');
 });
 
-it('divides the size of the database, and expands only without --depth', () => {
+it('divides the size of the database', () => {
   const row = (name: string) => createHistorySize({ name: Buffer.from(name), historyBytes: 1000 });
   const history = createHistoryResponse({
     prefixes: [row('/r/')],
-    expanded: [row('/r/jobs/')],
     sizeBytes: 2000,
     historyBytes: 1000,
     database: { sizeBytes: 20_000, inUseBytes: 12_000, leases: 100, leaseBytes: 5000 },
   });
-  expect(historyPrinter(true, 'bytes').notes(history)).toBe(
+  expect(historyPrinter(false, 'bytes').notes(history)).toBe(
     'The database has 20 kB: free space 8.0 kB, 100 leases 5.0 kB, overhead 4.0 kB, ' +
       'current values 2.0 kB, history 1.0 kB.\n',
   );
-  expect(historyPrinter(true, 'bytes').table(history).rows[0][1]).toBe('"/r/jobs/"');
-  expect(historyPrinter(false, 'bytes').table(history).rows[0][1]).toBe('"/r/"');
 });
 
-it('keeps the row of an expanded prefix, after its subgroups', () => {
-  const rows = (...names: string[]) =>
-    names
-      .map((text) => Buffer.from(text))
-      .map((name) => ({ ...createHistorySize({ name }), prefix: name }));
-  const answer = createHistoryResponse({
-    prefixes: rows('/r/', '/z/'),
-    expanded: rows('/r/jobs/', '/z/'),
+it.each([
+  ['top prefixes', prefixSizesPrinter, '8.0 kB', '1.0 kB'],
+  ['top history', (descends) => historyPrinter(descends, 'bytes'), '8.0 kB', '1.0 kB'],
+  [
+    'top history by revisions',
+    (descends) => historyPrinter(descends, 'revisions'),
+    '80 revisions',
+    '10 revisions',
+  ],
+])('%s names the parts of a prefix, and keeps the rows of --depth', (_, printer, jobs, pods) => {
+  const sums = (bytes: number) => ({
+    sizeBytes: bytes,
+    historyBytes: bytes,
+    revisions: bytes / 100,
+    keyCount: 1,
   });
-  const names = ['"/r/jobs/"', '"/z/"', '"/r/"'];
-  expect(
-    historyPrinter(true, 'bytes')
-      .table(answer)
-      .rows.map((row) => row[1]),
-  ).toEqual([...names, '']);
-  expect(
-    prefixSizesPrinter(true)
-      .table(answer)
-      .rows.map((row) => row[0]),
-  ).toEqual([...names, 'total']);
+  const rows = (sizes: Record<string, number>) =>
+    Object.entries(sizes).map(([text, bytes]) => {
+      const name = Buffer.from(text);
+      return { name, prefix: name, ...sums(bytes) };
+    });
+  const answer = createHistoryResponse({
+    prefixes: rows({ '/r/': 9000, '/z/': 1000 }),
+    expanded: rows({ '/r/jobs/': 8000, '/z/': 1000, '/r/pods/': 1000 }),
+    ...sums(10_000),
+  });
+  const fixed = printer(false).table(answer);
+  const { head, rows: shown } = printer(true).table(answer);
+  expect(head).toEqual([...fixed.head, 'largest part']);
+  expect(shown.map((row) => row.slice(0, -1))).toEqual(fixed.rows);
+  expect(shown.map((row) => row.at(-1))).toEqual(['"/r/jobs/" 80%', '', '']);
+  expect(printer(true).notes(answer).split('\n')).toEqual([
+    'The largest parts of "/r/", with their shares of the total:',
+    `   80%  "/r/jobs/"  ${jobs}`,
+    `   10%  "/r/pods/"  ${pods}`,
+    '',
+  ]);
+  expect(printer(false).notes(answer)).toBe('');
+  const even = { ...answer, expanded: rows({ '/r/jobs/': 2000, '/r/pods/': 2000 }) };
+  expect(printer(true).notes(even)).toMatch(/^No part stands out/);
 });
 
 it('escapes in JSON what a terminal would act on', () => {
