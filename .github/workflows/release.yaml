@@ -56,6 +56,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
       # As in the Dockerfile.
       - run: npm ci --ignore-scripts && node scripts/build-addon.ts
+      - run: npm run check:figures
       - run: npm run release -- --repository "$GITHUB_REPOSITORY"
       - name: Run the image's programs
         run: sudo --preserve-env env "PATH=$PATH" node --import ./test/support/ts-loader.mjs test/image/run.ts dist/release/*-image-*.tar
