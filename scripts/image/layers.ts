@@ -32,12 +32,18 @@ export interface LayerOptions {
 /** Where server/storage/store-addon.ts looks for it. */
 const PORTABLE_ADDON = `${APP_ROOT}/node_modules/${ADDON_PACKAGE}/portable/${PRODUCT}`;
 
-/** The libraries that Node and the store's addon link against, and the CA certificates. */
-const PACKAGES = ['base-files', 'libc6', 'libgcc-s1', 'libstdc++6', 'ca-certificates'];
+/**
+ * The libraries that Node and the store's addon link against, and the CA certificates. Node.js 26
+ * needs libatomic.
+ */
+const PACKAGES = [
+  ...['base-files', 'libc6', 'libgcc-s1', 'libstdc++6', 'libatomic1'],
+  'ca-certificates',
+];
 
 /** Keeps libraries and licences, but not character sets, documentation or debugging aids. */
 const WANTED =
-  /^\/usr\/lib(?:64)?\/(?:[a-z0-9_]+-linux-gnu\/)?(?:ld-linux[^/]*|lib(?:c|m|dl|pthread|rt|resolv|nss_files|nss_dns|gcc_s|stdc\+\+)\.so\.[0-9.]+)$|^\/(?:usr\/lib|etc)\/os-release$|^\/etc\/debian_version$|^\/usr\/share\/doc\/[^/]+\/copyright$/;
+  /^\/usr\/lib(?:64)?\/(?:[a-z0-9_]+-linux-gnu\/)?(?:ld-linux[^/]*|lib(?:c|m|dl|pthread|rt|resolv|nss_files|nss_dns|gcc_s|atomic|stdc\+\+)\.so\.[0-9.]+)$|^\/(?:usr\/lib|etc)\/os-release$|^\/etc\/debian_version$|^\/usr\/share\/doc\/[^/]+\/copyright$/;
 
 /**
  * Our data directory, that of etcd's guides, and that of Testcontainers for Go. The image's user

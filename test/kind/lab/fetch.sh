@@ -61,7 +61,7 @@ SOURCES
     /usr/lib/apt/apt-helper cat-file apt/lists/*_dists_"$suite"_main_binary-amd64_Packages* >Packages
     install -D Packages "mirror/$archive/dists/$suite/main/binary-amd64/Packages"
   done
-  set -- base-files libc6 libgcc-s1 libstdc++6 ca-certificates
+  set -- base-files libc6 libgcc-s1 libstdc++6 libatomic1 ca-certificates
   apt_get -qq download --print-uris "$@" | tr -d "'" >uris
   apt_get download "$@"
   while read -r uri file _; do
