@@ -112,6 +112,8 @@ export class EtcdModel {
       readonly state: string;
       readonly mayBootstrap: boolean;
       readonly isForced?: boolean;
+      /** The version that the operator had last seen running when it created the Pod. */
+      readonly knownVersion?: string | undefined;
     },
   ): string | undefined {
     const data = this.volumes.get(volume) ?? this.#join(process.name, volume, initial);
@@ -119,7 +121,14 @@ export class EtcdModel {
     if (initial.isForced === true) this.#force(data, process.name);
     const isMember = this.list.some((entry) => entry.id === data.memberId);
     if (data.clusterId !== this.clusterId || !isMember) return 'the member has been removed';
-    this.#checkVersion(process);
+    if (this.#isTooOld(process.version)) {
+      // Without an answer from the new version, going back looks like undoing a failed upgrade.
+      if (minorOf(initial.knownVersion ?? '3.99.0') === minorOf(process.version))
+        return 'the cluster has a newer version';
+      throw new Violation(
+        `${process.name} runs ${process.version}, and the cluster is not ready for it`,
+      );
+    }
     this.#minors.set(data.memberId, minorOf(process.version));
     this.processes.set(process.name, { ...process, data });
     this.#nameEntry(data.memberId, process.name);
@@ -223,12 +232,11 @@ export class EtcdModel {
    * etcd refuses to start below the version of its cluster, which is that of the oldest member,
    * whether it runs or not. etcd: decideClusterVersion, server/etcdserver/version/monitor.go.
    */
-  #checkVersion({ name, version }: { readonly name: string; readonly version: string }): void {
+  #isTooOld(version: string): boolean {
     const running = [...this.processes.values()].map((process) => minorOf(process.version));
     const listed = this.list.flatMap(({ id }) => this.#minors.get(id) ?? []);
-    if (running.length === 0 || minorOf(version) >= Math.min(...running, ...listed)) return;
-    if (minorOf(this.downgradeTarget ?? '3.99.0') === minorOf(version)) return;
-    throw new Violation(`${name} runs ${version}, and the cluster is not ready for it`);
+    if (running.length === 0 || minorOf(version) >= Math.min(...running, ...listed)) return false;
+    return minorOf(this.downgradeTarget ?? '3.99.0') !== minorOf(version);
   }
 
   /**

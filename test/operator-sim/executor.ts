@@ -155,8 +155,9 @@ export function perform(world: World, action: Action): string | undefined {
       const pod = world.admit(action.pod, false);
       if (typeof pod === 'string') return pod;
       const status = { phase: 'Pending', ready: false } as const;
-      if (api.create(api.pods, { ...pod, status }, nowMs)) return undefined;
-      return markAgain(world, action.pod);
+      if (!api.create(api.pods, { ...pod, status }, nowMs)) return markAgain(world, action.pod);
+      world.versionsAtCreation.set(pod.metadata.name, api.cluster?.status?.version);
+      return undefined;
     }
     case 'patchPod':
       return withUid(api.pods, action, (pod) => {

@@ -77,6 +77,8 @@ export class World {
   startChance: number;
   /** Pods whose container is kept from running, with what Kubernetes says of it. */
   readonly held: Map<string, ContainerStatus>;
+  /** By Pod, the running version in the cluster's status when the operator created the Pod. */
+  readonly versionsAtCreation: Map<string, string | undefined> = new Map();
   /** Pods that the operator cannot talk to, though everybody else can. */
   readonly hidden: Set<string>;
   /**
@@ -424,6 +426,7 @@ export class World {
       cluster: annotations[ANNOTATION_INITIAL_CLUSTER] ?? '',
       state: annotations[ANNOTATION_INITIAL_CLUSTER_STATE] ?? '',
       mayBootstrap: this.api.cluster?.status?.clusterID === undefined,
+      knownVersion: this.versionsAtCreation.get(name),
       isForced: pod.spec.containers[0].args.includes('--force-new-cluster'),
     });
     if (pod.spec.restartPolicy === 'Never') this.#spent.add(pod.metadata.uid ?? '');
