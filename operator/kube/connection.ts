@@ -13,7 +13,7 @@ import { type Json, textAt } from './decode.ts';
 import { keptAlive } from './kept-alive.ts';
 import { chooseTarget, type Target } from './kubeconfig.ts';
 import { readKubeconfigs } from './kubeconfig-files.ts';
-import { hasServiceAccount, isForeignAuthority, podConnection } from './own-pod.ts';
+import { hasServiceAccount, podConnection, sharesAuthority } from './own-pod.ts';
 
 export interface Connection {
   readonly server: URL;
@@ -28,8 +28,8 @@ export interface Connection {
 export interface ConfiguredConnection extends Connection {
   /** Undefined for a Pod's service account. */
   readonly context: string | undefined;
-  /** True in a Pod of another Kubernetes cluster, as their authorities show. */
-  readonly isToAnotherCluster: () => boolean;
+  /** True in a Pod of the same Kubernetes cluster, if their authorities show that. */
+  readonly isToOwnCluster: () => boolean;
 }
 
 /** Throws if no configuration is found. Uses the current context by default. */
@@ -39,7 +39,7 @@ export function openConnection(kubeconfig?: string, contextName?: string): Confi
     if (kubeconfig !== undefined || !hasServiceAccount()) {
       throw new Error('no kubeconfig names a current context');
     }
-    return { ...podConnection(), context: undefined, isToAnotherCluster: () => false };
+    return { ...podConnection(), context: undefined, isToOwnCluster: () => true };
   }
   const config = new KubeConfig();
   config.loadFromString(libraryText(target));
@@ -50,7 +50,7 @@ export function openConnection(kubeconfig?: string, contextName?: string): Confi
     server,
     context: target.context,
     namespace: config.getContextObject(config.getCurrentContext())?.namespace,
-    isToAnotherCluster: () => isForeignAuthority(cluster),
+    isToOwnCluster: () => sharesAuthority(cluster),
     requestOptions: async () => {
       const given: RequestOptions = { headers: {} };
       await config.applyToHTTPSOptions(given);

@@ -36,11 +36,11 @@ export function podNamespace(): string | undefined {
   return process.env['POD_NAMESPACE'] || textOf(`${ACCOUNT}/namespace`).trim() || undefined;
 }
 
-/** True if the Pod and this cluster both name authorities, and none in common. */
-export function isForeignAuthority({ caFile, caData = '' }: Cluster): boolean {
+/** True if the Pod and this cluster name an authority in common. */
+export function sharesAuthority({ caFile, caData = '' }: Cluster): boolean {
   const own = certificatesIn(textOf(`${ACCOUNT}/ca.crt`));
   const given = certificatesIn(caFile ? textOf(caFile) : Buffer.from(caData, 'base64').toString());
-  return own.length > 0 && given.length > 0 && !given.some((each) => own.includes(each));
+  return given.some((each) => own.includes(each));
 }
 
 function certificatesIn(pem: string): readonly string[] {

@@ -46,7 +46,7 @@ export class Workplace {
 
   /** In a Pod of another Kubernetes cluster, the same names may lead to other members. */
   get canCallMembersByName(): boolean {
-    return this.isInPod && !this.#connection.isToAnotherCluster();
+    return this.isInPod && this.#connection.isToOwnCluster();
   }
 
   /** Says once where changes go. */

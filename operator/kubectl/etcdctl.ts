@@ -139,29 +139,33 @@ export async function runEtcdctlAtLeader(
   });
 }
 
-/** etcdctl prints responding endpoints even if others fail. */
-async function endpointStatuses(environment: Environment): Promise<readonly Json[]> {
+/** etcdctl prints responding endpoints even if others fail. Undefined if none answers in time. */
+async function endpointStatuses(environment: Environment): Promise<readonly Json[] | undefined> {
   const args = [...process.execArgv, ETCDCTL, 'endpoint', 'status'];
   const env = { ...process.env, ...environment, ETCDCTL_WRITE_OUT: 'json' };
-  const printed = await new Promise<string>((resolve) => {
-    execFile(process.execPath, args, { env }, (_error, stdout) => resolve(stdout));
+  const [printed, errors] = await new Promise<[string, string]>((resolve) => {
+    execFile(process.execPath, args, { env }, (_error, ...output) => resolve(output));
   });
-  if (!printed.startsWith('[')) return [];
+  if (!printed.startsWith('[{')) return /deadline exceeded/i.test(errors) ? undefined : [];
   // IDs have 64 bits, more than a number holds.
   const quoted = printed.replace(/("(?:cluster_id|member_id|leader)":)(\d+)/g, '$1"$2"');
   return listAt({ answers: JSON.parse(quoted) }, 'answers');
 }
 
 /**
- * For a Pod whose kubeconfig has another authority, which may be a proxy to its own cluster. True
- * if the members' names lead nowhere here, or to a cluster with another ID.
+ * For a Pod whose kubeconfig has another authority or none, and may still lead to its own cluster.
+ * True if the members' names lead nowhere here, to silence, or to a cluster with another ID.
  */
 async function isElsewhere({ status }: EtcdCluster, environment: Environment): Promise<boolean> {
   const { endpoints = [], clusterID } = status ?? {};
   const lookups = await Promise.allSettled(endpoints.map((url) => lookup(new URL(url).hostname)));
   if (lookups.every((each) => each.status === 'rejected')) return true;
   const quick = { ETCDCTL_COMMAND_TIMEOUT: '1s', ETCDCTL_DIAL_TIMEOUT: '1s' };
-  const ids = (await endpointStatuses({ ...environment, ...quick })).map((answer) =>
+  // The short timeout keeps one dead member from delaying every command.
+  const answers =
+    (await endpointStatuses({ ...environment, ...quick })) ?? (await endpointStatuses(environment));
+  if (answers === undefined) return true;
+  const ids = answers.map((answer) =>
     BigInt(textAt(recordAt(answer, 'Status', 'header'), 'cluster_id') ?? 0).toString(16),
   );
   return ids.length > 0 && !!clusterID && !ids.includes(clusterID.replace(/^0+/, ''));
@@ -169,7 +173,7 @@ async function isElsewhere({ status }: EtcdCluster, environment: Environment): P
 
 /** Undefined if no endpoint is the leader. */
 async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
-  const leader = (await endpointStatuses(environment)).find((answer) => {
+  const leader = (await endpointStatuses(environment))?.find((answer) => {
     const id = textAt(recordAt(answer, 'Status', 'header'), 'member_id');
     return id !== undefined && id === textAt(recordAt(answer, 'Status'), 'leader');
   });

@@ -1,4 +1,4 @@
-// Goal: in a Pod whose kubeconfig has another authority, `run` calls members by name unless they
+// Goal: in a Pod whose kubeconfig has another authority or none, `run` calls members by name unless they
 // have another cluster ID. Method: a real member, and a service account in a mount namespace.
 // A failure means a write to a namesake in the wrong cluster, or a needless right to forward ports.
 
@@ -16,7 +16,10 @@ const canMount =
   spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/var/run']).status === 0;
 const pem = (body: string) => `-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----\n`;
 
-it.runIf(canMount)('run writes to its own cluster behind a proxy, and to no namesake', () =>
+it.runIf(canMount).each([
+  ['another authority', btoa(pem('proxy'))],
+  ['no authority', undefined],
+])('with %s, run writes to its own cluster, and to no namesake', (_, authority) =>
   TestCluster.run({ size: 1 }, async (cluster) => {
     const [member] = await cluster.leaderFirst();
     const rig = new PluginRig();
@@ -24,7 +27,7 @@ it.runIf(canMount)('run writes to its own cluster behind a proxy, and to no name
     onTestFinished(() => rig.stop());
     const KUBECONFIG = join(rig.folder, 'config');
     const config = JSON.parse(readFileSync(KUBECONFIG, 'utf8'));
-    config.clusters[0].cluster['certificate-authority-data'] = btoa(pem('proxy'));
+    config.clusters[0].cluster['certificate-authority-data'] = authority;
     writeFileSync(KUBECONFIG, JSON.stringify(config));
     writeFileSync(join(rig.folder, 'ca.crt'), pem('own'));
     const put = async (clusterID: string) => {
