@@ -86,8 +86,10 @@ async function moreHeaders(user: Json): Promise<Record<string, string | string[]
     });
     if (token?.trim()) headers['Authorization'] = `Bearer ${token.trim()}`;
   }
-  if (user['as'] && uid) headers['Impersonate-Uid'] = String(uid);
-  if (user['as'] && Array.isArray(groups)) headers['Impersonate-Group'] = groups.map(String);
+  // Node.js writes a header as Latin-1, and the API server reads UTF-8.
+  const encoded = (text: unknown): string => Buffer.from(String(text)).toString('latin1');
+  if (user['as'] && uid) headers['Impersonate-Uid'] = encoded(uid);
+  if (user['as'] && Array.isArray(groups)) headers['Impersonate-Group'] = groups.map(encoded);
   return headers;
 }
 

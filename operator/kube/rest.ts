@@ -117,7 +117,8 @@ export class Rest {
         resolve(answer);
       });
       sent.once('error', reject);
-      sent.end(body);
+      // With a string, Node.js would encode the headers as UTF-8 a second time.
+      sent.end(body === undefined ? undefined : Buffer.from(body));
     });
   }
 }
