@@ -55,14 +55,11 @@ export const SNAPSHOT_GAIN_FRACTION: number = 1 / 16;
 export const SNAPSHOT_RETRY_MS = 10_000;
 export const SNAPSHOT_RETRY_GROWTH = 3;
 
-/** A snapshot that was refused for this long is tried, since its size is only an estimate. */
-export const SNAPSHOT_REVIEW_MS = 900_000;
-
 /**
- * The same if the leader announces no size: only an attempt shows that its store has shrunk. Also
- * the first pause for a size that seems too large.
+ * A snapshot that was refused for this long is tried. Its size is only an estimate, and free bytes
+ * do not show inodes or a quota.
  */
-export const UNPROVEN_SNAPSHOT_REVIEW_MS = 60_000;
+export const SNAPSHOT_REVIEW_MS = 60_000;
 
 /**
  * Entry data of this size is sent without copying. An extra buffer in a write costs about as much

@@ -6,7 +6,6 @@ import {
   SNAPSHOT_RETRY_GROWTH,
   SNAPSHOT_RETRY_MS,
   SNAPSHOT_REVIEW_MS,
-  UNPROVEN_SNAPSHOT_REVIEW_MS,
 } from './limits.ts';
 
 /** What the sender announces, and what the receiver has free. */
@@ -25,7 +24,7 @@ export class SnapshotRoom {
 
   takes(sizes: SnapshotSizes, nowMs: number): boolean {
     // A leader that is refused asks again within seconds, so this is another snapshot.
-    if (nowMs - this.#askedMs > UNPROVEN_SNAPSHOT_REVIEW_MS) this.#forgetRefusal();
+    if (nowMs - this.#askedMs > SNAPSHOT_REVIEW_MS) this.#forgetRefusal();
     this.#askedMs = nowMs;
     const { sizeBytes, freeBytes } = sizes;
     // Another program may have taken space during the attempt. Its return is a gain.
@@ -36,10 +35,9 @@ export class SnapshotRoom {
       return true;
     }
     this.#refusedSinceMs ??= nowMs;
-    const firstMs = (sizeBytes ?? 0) <= freeBytes ? SNAPSHOT_RETRY_MS : UNPROVEN_SNAPSHOT_REVIEW_MS;
+    const firstMs = (sizeBytes ?? 0) <= freeBytes ? SNAPSHOT_RETRY_MS : SNAPSHOT_REVIEW_MS;
     const retryMs = firstMs * SNAPSHOT_RETRY_GROWTH ** (this.#failureCount - 1);
-    const reviewMs = sizeBytes === undefined ? UNPROVEN_SNAPSHOT_REVIEW_MS : SNAPSHOT_REVIEW_MS;
-    return nowMs - this.#refusedSinceMs >= Math.min(retryMs, reviewMs);
+    return nowMs - this.#refusedSinceMs >= Math.min(retryMs, SNAPSHOT_REVIEW_MS);
   }
 
   /** An attempt that began with these sizes has run out of space. */

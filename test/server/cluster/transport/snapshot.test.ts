@@ -273,8 +273,8 @@ describe('a snapshot that does not fit', () => {
   });
 
   it.each([
-    [2000, [60, 180, 540, 900]],
-    [500, [10, 30, 90, 270, 810, 900]],
+    [2000, [60, 60]],
+    [500, [10, 30, 60, 60]],
     [undefined, [10, 30, 60, 60]],
   ])('of size %s is tried after %j s of refusals', (sizeBytes, pauses) => {
     const room = new SnapshotRoom();
