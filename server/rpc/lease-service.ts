@@ -72,10 +72,7 @@ export function createLeaseService(deps: LeaseServiceDeps): ServiceTable {
     '/etcdserverpb.Lease/LeaseRevoke': unary((call) => revoke(deps, call)),
     '/etcdserverpb.Lease/LeaseKeepAlive': {
       kind: 'bidi',
-      open: (call) => {
-        deps.stranded?.noteLeaseCall(call);
-        return new KeepAliveStream(deps);
-      },
+      open: () => new KeepAliveStream(deps),
     },
     '/etcdserverpb.Lease/LeaseTimeToLive': unary((call) => timeToLive(deps, call)),
     '/etcdserverpb.Lease/LeaseLeases': withEmptyRequest(decodeLeaseLeasesRequest, (call) =>
@@ -195,6 +192,7 @@ class KeepAliveStream implements BidiListener {
   #waiting = 0;
   #isFull = false;
   #isHalfClosed = false;
+  #isNew = true;
 
   constructor(deps: LeaseServiceDeps) {
     this.#deps = deps;
@@ -209,6 +207,8 @@ class KeepAliveStream implements BidiListener {
       return;
     }
     this.#waiting++;
+    if (this.#isNew) this.#deps.stranded?.noteRenewal(call, id);
+    this.#isNew = false;
     this.#deps.redirects?.addRenewal(call, id);
     if (this.#deps.access.rules.isEnabled) this.#renewPermitted(call, id);
     else this.#renew(call, id);

@@ -10,6 +10,7 @@ export interface StrandedLoginDeps {
   readonly absence: () => LeaderAbsence | undefined;
   readonly clock: Clock;
   readonly requestTimeoutMs: number;
+  readonly leaseTtlSeconds: (id: bigint) => number | undefined;
 }
 
 interface FirstLogin {
@@ -47,11 +48,16 @@ export class StrandedLogins {
     return first.token === call.metadata('token') && lastedMs >= requestTimeoutMs;
   }
 
+  /** Notes the first renewal of a keep-alive stream. */
+  noteRenewal(call: GrpcCall, id: bigint): void {
+    this.noteLeaseCall(call, this.#deps.leaseTtlSeconds(id) ?? 0);
+  }
+
   /**
-   * Notes a keep-alive stream, or a grant with its TTL, within which the first renewal is due. Only
-   * the stream of `KeepAlive` always requires a leader.
+   * Notes a grant or a renewal with its TTL, within which the next renewal is due. Only the stream
+   * of `KeepAlive` always requires a leader.
    */
-  noteLeaseCall(call: GrpcCall, ttlSeconds: number = Number.POSITIVE_INFINITY): void {
+  noteLeaseCall(call: GrpcCall, ttlSeconds: number): void {
     if (call.metadata('hasleader') === 'true') return;
     const untilMs = this.#deps.clock.monotonicMs() + 1000 * ttlSeconds;
     this.#holders.set(call.peer, Math.max(untilMs, this.#holders.get(call.peer) ?? untilMs));

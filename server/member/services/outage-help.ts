@@ -20,6 +20,7 @@ export function createOutageHelp(
     absence: () => node.contact.absence(),
     clock: SYSTEM_CLOCK,
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
+    leaseTtlSeconds: (id: bigint) => lessor.grantedTtlSeconds(id),
   };
   const stranded = new StrandedLogins(shared);
   if (!config.redirectWhenCutOff) return { stranded, redirects: undefined };
@@ -27,7 +28,6 @@ export function createOutageHelp(
     ...shared,
     awaitsToken: (call) => access.awaitedIndexOf(call) > 0,
     isStranded: (call) => stranded.isStranded(call),
-    leaseTtlSeconds: (id) => lessor.grantedTtlSeconds(id),
     isAuthEnabled: () => access.rules.isEnabled,
     voterCount: () => raft.confState().voters.length,
     heartbeatMs: config.heartbeatIntervalMs,

@@ -46,7 +46,12 @@ beforeEach(() => {
   isAuthEnabled = true;
   const { node, time } = world;
   const absence = () => node.contact.absence();
-  stranded = new StrandedLogins({ absence, clock: time, requestTimeoutMs: 7000 });
+  stranded = new StrandedLogins({
+    absence,
+    clock: time,
+    requestTimeoutMs: 7000,
+    leaseTtlSeconds: () => 40,
+  });
   redirects = new Redirects({
     absence,
     awaitsToken: (call) => call.metadata('token') === 'new',
@@ -292,8 +297,14 @@ describe('KeepAliveOnce', () => {
 
   it('fails with an expired token, with which a client without leases goes on', () => {
     expect(repeat(() => logIn('expired'))).toBeUndefined();
-    stranded.noteLeaseCall(renew());
+    renew();
     expect(repeat(() => logIn('expired')).message).toBe(TIMEOUT);
+  });
+
+  it('goes on with an expired token once the lease that it renewed has ended', () => {
+    renew();
+    world.time.advance(41_000);
+    expect(repeat(() => logIn('expired'))).toBeUndefined();
   });
 
   it('fails with an expired token after a grant, but only while that lease may live', () => {
