@@ -88,7 +88,7 @@ async function diagnose(site: Site, incident: Incident, culprit: Party, logFrom:
     const [history, prefixes] = await follow('top history', site.proxy ?? site.asked.endpoint);
     assert.match(history.stderr, new RegExp(`The database has [^:]+: ${database.part} `));
     if (database.row) expectFirst(database.part === 'history' ? history : prefixes, database.row);
-    if (database.key) assert.equal(/ key .*"(.*)"/.exec(history.stdout)?.[1], database.key);
+    if (database.key) assert.match(`${/ key .*/.exec(history.stdout)}`, new RegExp(database.key));
   }
   if (load !== undefined) {
     const env = incident.needsAuth ? { ETCDCTL_USER: `root:${ROOT_PASSWORD}` } : {};

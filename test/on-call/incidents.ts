@@ -36,7 +36,11 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       for (let i = 0; i < 100; i++) await load.put(`${prefix}state`, 100_000);
     },
     expected: ({ prefix }) => ({
-      database: { part: 'history', row: `"${prefix}" .* 99 .* 9.9 MB`, key: `${prefix}state` },
+      database: {
+        part: 'history',
+        row: `"${prefix}" (99|100)%`,
+        key: `"${prefix}state" .* 99 .* 9.9 MB`,
+      },
     }),
   },
   jobs: {
