@@ -15,3 +15,10 @@ it('finds a row of many small amounts among 100,000 larger ones', () => {
   expect(all[0].name).toBe('heavy');
   expect(all[0].sums.bytes).toBeGreaterThanOrEqual(100_000 - rows.total.bytes / 1000);
 });
+
+it('keeps a large negative row within the limit, as the last', () => {
+  const rows = new HeavyRows({ leases: 0 }, ['leases']);
+  for (const [name, leases] of Object.entries({ revoker: -80, reader: 0, small: 1, leaker: 9 }))
+    rows.add(name, 'leases', leases);
+  expect(rows.top(2).map(({ name }) => name)).toEqual(['leaker', 'revoker']);
+});
