@@ -19,9 +19,11 @@ import {
   SWEEP_PAUSE_FACTOR,
   SWEEP_PAUSE_MS_MIN,
   SWEEP_RETRY_MS,
+  SWEEP_WORK_FRACTION,
   WRITERS_ACTIVE_MS,
 } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
+import type { Payer } from './sliced-reads.ts';
 
 export interface BackgroundOptions {
   /**
@@ -33,6 +35,7 @@ export interface BackgroundOptions {
 }
 
 type HashDone = (result: KeyValueHash | EtcdError) => void;
+type SliceDone = (result: KeyValueHash | EtcdError | undefined) => void;
 
 type StepOutcome = 'working' | 'batch' | 'waiting' | 'done';
 
@@ -99,14 +102,14 @@ export class Background {
   }
 
   /** Computes a HashKV. `done` gets compacted or futureRev when the revision cannot be hashed. */
-  hashKv(revision: number, done: HashDone): void {
-    const later = (): void => this.waitCompactions(() => this.hashKv(revision, done));
+  hashKv(revision: number, done: HashDone, payer?: Payer): void {
+    const later = (): void => this.waitCompactions(() => this.hashKv(revision, done, payer));
     if (this.#store.isHashPending(revision)) {
       later();
       return;
     }
     this.#hashTurns.enter(() =>
-      this.#hash(revision, (result) => {
+      this.#hash(revision, payer, (result) => {
         this.#hashTurns.leave(this.#options.compactionPauseMs);
         if (result === undefined) later();
         else done(result);
@@ -115,7 +118,7 @@ export class Background {
   }
 
   /** Returns undefined when the hash has to be computed later. */
-  #hash(revision: number, done: (result: KeyValueHash | EtcdError | undefined) => void): void {
+  #hash(revision: number, payer: Payer | undefined, done: SliceDone): void {
     if (!this.#store.isReady) {
       done(new EtcdError('timeout'));
       return;
@@ -135,7 +138,7 @@ export class Background {
     }
     const startMs = this.#clock.monotonicMs();
     const slice = (): void =>
-      this.#hashSlice(job, (result) => {
+      this.#hashSlice(job, payer, (result) => {
         this.#metrics.hashKvSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
         done(result);
       });
@@ -284,17 +287,27 @@ export class Background {
   }
 
   /** The result is undefined when the store was replaced under the job. */
-  #hashSlice(job: HashKvJob, done: (result: KeyValueHash | EtcdError | undefined) => void): void {
+  #hashSlice(job: HashKvJob, payer: Payer | undefined, done: SliceDone): void {
     if (this.#isStopped || this.#isDamaged) {
       job.cancel();
       if (this.#isDamaged) done(new EtcdError('corrupt'));
       return;
     }
     if (job.engine === 'sweep' && !job.done && job.sweepRun?.isOpen !== true) this.#commit();
-    const endMs = this.#clock.monotonicMs() + HOUSEWORK_SLICE_MS;
-    while (!job.step(HASH_STEP_RECORDS)) {
-      if (this.#clock.monotonicMs() < endMs && job.sweepRun?.isBlocked !== true) continue;
-      this.#resume(job, () => this.#hashSlice(job, done));
+    const startMs = this.#clock.monotonicMs();
+    const endMs = startMs + HOUSEWORK_SLICE_MS;
+    let isDone = job.step(HASH_STEP_RECORDS);
+    while (!isDone && this.#clock.monotonicMs() < endMs && job.sweepRun?.isBlocked !== true)
+      isDone = job.step(HASH_STEP_RECORDS);
+    const pausedMs = this.#clock.monotonicMs();
+    payer?.addWork?.(pausedMs - startMs);
+    if (!isDone) {
+      const isSweeping = job.sweepRun?.isOpen === true && job.sweepRun.isBlocked;
+      this.#resume(job, () => {
+        const waitedMs = this.#clock.monotonicMs() - pausedMs;
+        if (isSweeping) payer?.addWork?.(SWEEP_WORK_FRACTION * waitedMs);
+        this.#hashSlice(job, payer, done);
+      });
       return;
     }
     job.sweepRun?.close();

@@ -15,6 +15,7 @@ import type { LeaseTime } from './lease-clock.ts';
 import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from './limits.ts';
 import type { Caller } from './proposals.ts';
 import type { RequestIdGenerator } from './request-id.ts';
+import type { Payer } from './sliced-reads.ts';
 
 export interface LeaseTimes {
   readonly ttlSeconds: number;
@@ -136,27 +137,29 @@ export class LeaseAccess {
   }
 
   /** Very many keys or leases take several turns. */
-  #inTurns<T>(steps: Steps<T>, done: (result: T | EtcdError) => void): void {
+  #inTurns<T>(steps: Steps<T>, done: (result: T | EtcdError) => void, payer?: Payer): void {
     const { clock, scheduler } = this.#deps;
-    const endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
+    const startMs = clock.monotonicMs();
     try {
-      do {
-        const next = steps.next();
-        if (next.done !== true) continue;
+      let next = steps.next();
+      while (next.done !== true && clock.monotonicMs() < startMs + BACKGROUND_SLICE_MS)
+        next = steps.next();
+      payer?.addWork?.(clock.monotonicMs() - startMs);
+      if (next.done === true) {
         done(next.value);
         return;
-      } while (clock.monotonicMs() < endMs);
+      }
     } catch (error) {
       if (!isEtcdError(error)) throw error;
       done(error);
       return;
     }
-    scheduler.soon(() => this.#inTurns(steps, done));
+    scheduler.soon(() => this.#inTurns(steps, done, payer));
   }
 
   /** The ids of all leases, earliest expiry first. */
-  list(done: (ids: readonly bigint[] | EtcdError) => void): void {
-    this.#inTurns(this.#sortedIds(), done);
+  list(done: (ids: readonly bigint[] | EtcdError) => void, payer?: Payer): void {
+    this.#inTurns(this.#sortedIds(), done, payer);
   }
 
   *#sortedIds(): Steps<readonly bigint[]> {

@@ -189,6 +189,12 @@ export const REVISION_SAMPLE_INTERVAL_MS = 300_000;
 /** How often a sweep that waits for other bulk work asks the store again. */
 export const SWEEP_RETRY_MS = 20;
 
+/**
+ * The part of the wait for a sweep's thread that counts as the work of a HashKV call. Reads also
+ * count about half of their cost.
+ */
+export const SWEEP_WORK_FRACTION: number = 1 / 2;
+
 /** While writers are active, a sweep pauses for this multiple of its slice's duration. */
 export const SWEEP_PAUSE_FACTOR = 3;
 export const SWEEP_PAUSE_MS_MIN = 3;

@@ -27,6 +27,9 @@ export interface ReadCaller {
   addWork?(tookMs: number): void;
 }
 
+/** The call that is charged for other work in slices. */
+export type Payer = Pick<ReadCaller, 'addWork'>;
+
 export type ReadDone<R> = (result: R | EtcdError) => void;
 
 /** An incremental read whose steps are much shorter than a slice. */

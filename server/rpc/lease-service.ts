@@ -40,7 +40,7 @@ export interface LeaseKeeping {
     caller: GrpcCall,
   ): void;
   /** Sorted by the time they have left. */
-  list(done: (ids: readonly bigint[] | EtcdError) => void): void;
+  list(done: (ids: readonly bigint[] | EtcdError) => void, payer?: GrpcCall): void;
 }
 
 /**
@@ -183,7 +183,7 @@ function listLeases(deps: LeaseServiceDeps, call: UnaryCall): void {
       call.respond(LEASES_ENCODER, { header: deps.header.header(deps.revision()), ids });
     if (!deps.access.rules.isEnabled) respond();
     else deps.rights.check(identity, ids, 'read', (refusal) => goOn(call, refusal, respond));
-  });
+  }, call);
 }
 
 /** A client's keep-alive stream. Each response is sent when ready; a missing lease gets TTL 0. */

@@ -117,6 +117,21 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     expected: () => ({ load: {} }),
   },
+  'lease-lists': {
+    async stage({ load }, _site, _key, innocent) {
+      for (let i = 0; i < 20; i++) await times(500, () => innocent.grant(86_400));
+      innocent.repeat(20, () => innocent.list('/registry/', { limit: 100 }));
+      load.repeat(20, () => load.listLeases());
+    },
+    expected: () => ({ load: {} }),
+  },
+  hashes: {
+    async stage({ load, prefix }) {
+      await load.fill(prefix, 20_000, 500);
+      load.repeat(100, () => load.hash());
+    },
+    expected: () => ({ load: {} }),
+  },
   logins: {
     needsAuth: true,
     async stage({ load }) {

@@ -78,6 +78,14 @@ export class Workload {
     return this.#call('Lease/LeaseRevoke', rpc.encodeLeaseRevokeRequest({ id }));
   }
 
+  listLeases(): Promise<unknown> {
+    return this.#call('Lease/LeaseLeases', new Uint8Array());
+  }
+
+  hash(): Promise<unknown> {
+    return this.#call('Maintenance/HashKV', new Uint8Array());
+  }
+
   /** Later calls carry the token. */
   async logIn(name: string, password: string): Promise<void> {
     const message = framed(rpc.encodeAuthenticateRequest({ name, password }));

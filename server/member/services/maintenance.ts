@@ -69,7 +69,7 @@ export function createMaintenancePort(
         (error: unknown) => done(asError(error)),
       );
     },
-    hashKv: (revision, done) => hashKv(member, revision, done),
+    hashKv: (...request) => hashKv(member, ...request),
     moveLeader: (targetId, done) => moveLeader(member, targetId, done),
     downgrade: (request, done) => requestDowngrade(member, logger, request, done),
     openSnapshot: (done) => {
@@ -176,18 +176,21 @@ function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
 
 function hashKv(
   { node, store }: Member,
-  revision: number,
-  done: Parameters<MaintenancePort['hashKv']>[1],
+  ...[revision, payer, done]: Parameters<MaintenancePort['hashKv']>
 ): void {
   try {
-    node.background.hashKv(revision, (result) => {
-      if (result instanceof EtcdError) {
-        done(result);
-        return;
-      }
-      const { hash, compactRevision, revision: hashRevision } = result;
-      done({ hash, compactRevision, hashRevision, currentRevision: store.revision });
-    });
+    node.background.hashKv(
+      revision,
+      (result) => {
+        if (result instanceof EtcdError) {
+          done(result);
+          return;
+        }
+        const { hash, compactRevision, revision: hashRevision } = result;
+        done({ hash, compactRevision, hashRevision, currentRevision: store.revision });
+      },
+      payer,
+    );
   } catch (error) {
     done(asError(error));
   }
