@@ -5,7 +5,10 @@ import { expect, it } from 'vitest';
 import { SpaceScene } from './space-scene.ts';
 
 it('a full member that holds the quorum stays while its checks are slow', async () => {
-  const scene = new SpaceScene('in-use');
-  await scene.play({ level: 0.05, backlog: 'snapshot', load: 'idle', second: 'down' });
+  const scene = new SpaceScene('in-use', {
+    ...{ members: 3, data: 0.18, level: 0.05 },
+    ...{ backlog: 'snapshot', load: 'idle', second: 'down' },
+  });
+  await scene.play();
   expect(await scene.outShareWhileSlow(700)).toBe(0);
 });

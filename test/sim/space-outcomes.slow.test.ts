@@ -5,24 +5,53 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
 import { tableLines } from '../../bench/runner/markdown-table.ts';
-import { BACKLOGS, LOADS, type SpaceOutcome, type SpaceRow, SpaceScene } from './space-scene.ts';
+import { BACKLOGS, type SpaceOutcome, type SpaceRow, SpaceScene } from './space-scene.ts';
 
 const FILE = new URL('space-outcomes.txt', import.meta.url);
-const ROWS = [2, 1.1, 0.7, 0.45, 0.2, 0.05].flatMap((level) =>
+
+/** One follower of three is short of space, and its store is small. */
+const ONE_OF_THREE = [2, 1.1, 0.7, 0.45, 0.2, 0.05].flatMap((level) =>
   Object.keys(BACKLOGS).flatMap((backlog) =>
-    Object.keys(LOADS).flatMap((load) =>
-      ['up', 'down'].map((second) => ({ level, backlog, load, second })),
+    ['idle', 'grows', 'compacts'].flatMap((load) =>
+      ['up', 'down'].map((second) => ({ members: 3, data: 0.18, level, backlog, load, second })),
     ),
   ),
 );
+
+const CLUSTERS = [
+  { members: 1, second: 'none' },
+  { members: 2, second: 'up' },
+  { members: 2, second: 'short' },
+  { members: 3, second: 'up' },
+  { members: 3, second: 'short' },
+];
+
+/** These stores are so large that a removal of deleted records needs more than half a reserve. */
+const SHORTAGES = [
+  { data: 0.5, level: 1.4, backlog: 'nothing', load: 'grows, undoes' },
+  { data: 0.5, level: 0.9, backlog: 'nothing', load: 'compacts' },
+  { data: 0.5, level: 0.7, backlog: 'nothing', load: 'idle' },
+  { data: 0.5, level: 0.45, backlog: 'nothing', load: 'idle' },
+  { data: 0.5, level: 0.45, backlog: 'nothing', load: 'gets 0.9' },
+  { data: 1, level: 0.45, backlog: 'nothing', load: 'deletes' },
+];
+
+const ROWS = [
+  ...ONE_OF_THREE,
+  ...CLUSTERS.flatMap(({ members, second }) =>
+    SHORTAGES.map((shortage) => ({ members, ...shortage, second })),
+  ),
+  { members: 3, data: 1, level: 0.45, backlog: 'entries', load: 'deletes', second: 'up' },
+  { members: 3, data: 1, level: 0.45, backlog: 'snapshot', load: 'deletes', second: 'up' },
+];
 
 const played: { row: SpaceRow; ours: SpaceOutcome; control: SpaceOutcome }[] = [];
 
 // Each hook has a time limit of its own.
 for (const row of ROWS) {
   beforeAll(async () => {
-    const ours = await new SpaceScene('in-use').play(row);
-    played.push({ row, ours, control: await new SpaceScene('size').play(row) });
+    const ours = await new SpaceScene('in-use', row).play();
+    played.push({ row, ours, control: await new SpaceScene('size', row).play() });
   });
 }
 
@@ -32,7 +61,8 @@ function cellsOf({ reads, writes, member, rewrites }: SpaceOutcome): string[] {
 
 it('a shortage of space has the recorded outcomes', () => {
   const columns = (mode: string) => [`${mode}: reads`, 'writes', 'member', 'rewrites'];
-  const head = ['reserves', 'backlog', 'load', 'second', ...columns('in-use'), ...columns('size')];
+  const situation = ['members', 'data', 'reserves', 'backlog', 'load', 'second'];
+  const head = [...situation, ...columns('in-use'), ...columns('size')];
   const rows = played.map(({ row, ours, control }) => [
     ...Object.values(row).map(String),
     ...cellsOf(ours),
@@ -58,6 +88,9 @@ it('a full member never exits', () => {
 });
 
 it('compacted history costs a member above half its reserve nothing', () => {
-  const rows = played.filter(({ row }) => row.level > 0.5 && row.load === 'compacts');
+  // A member that is alone, or beside another short one, raises NOSPACE at a whole reserve.
+  const rows = played
+    .filter(({ row }) => row.second === 'up' || row.second === 'down')
+    .filter(({ row }) => row.level > 0.5 && row.load === 'compacts');
   expect(rows.filter(({ ours }) => ours.member !== 'serves' || !ours.writes)).toEqual([]);
 });

@@ -1,10 +1,13 @@
-// Plays one row of space-outcomes.txt: a follower of three has little free space, and gets no more.
+// Plays one row of space-outcomes.txt: a member has little free space. It follows, unless it is
+// alone.
 
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { wait } from '../../lib/process/scheduler.ts';
 import {
+  createDeleteRangeRequest,
   createPutRequest,
   encodeCompactionRequest,
+  encodeDeleteRangeRequest,
   encodePutRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
@@ -18,8 +21,10 @@ const VALUE = new Uint8Array(RESERVE_BYTES / 100);
 const NOTHING = new Uint8Array(0);
 const KEPT_ENTRIES = 150;
 const STEP_SECONDS = 0.1;
+/** The free space, in reserves, of a member that is short but has no reason to step back. */
+const SHORT_LEVEL = 0.9;
 
-/** What the member misses while it is cut off. Entries take 0.06 reserves, and the store 0.18. */
+/** What the member misses while it is cut off. Entries take 0.06 reserves. */
 export const BACKLOGS: Record<string, (scene: SpaceScene) => unknown> = {
   nothing: () => undefined,
   entries: (scene) => scene.putValues(6, (i) => `missed/${i}`),
@@ -29,8 +34,8 @@ export const BACKLOGS: Record<string, (scene: SpaceScene) => unknown> = {
   },
 };
 
-/** Both kinds of writers send 0.8 reserves. */
-export const LOADS: Record<string, (scene: SpaceScene) => unknown> = {
+/** What happens during the shortage. Writers send 0.8 reserves, or 1.2 that they delete again. */
+const LOADS: Record<string, (scene: SpaceScene) => unknown> = {
   idle: () => undefined,
   grows: (scene) => scene.putValues(80, (i) => `new/${i}`),
   compacts: async (scene) => {
@@ -39,18 +44,28 @@ export const LOADS: Record<string, (scene: SpaceScene) => unknown> = {
       await scene.compact();
     }
   },
+  deletes: (scene) => scene.deletePrefix('key/'),
+  'grows, undoes': async (scene) => {
+    await scene.putValues(120, (i) => `new/${i}`);
+    await scene.deletePrefix('new/');
+  },
+  'gets 0.9': (scene) => scene.leaveFree(SHORT_LEVEL),
 };
 
 export interface SpaceRow {
+  readonly members: number;
+  /** The data in use at the start, in reserves. Removing deleted records needs 1.5 times that. */
+  readonly data: number;
   /** The free space in reserves. */
   readonly level: number;
   readonly backlog: string;
   readonly load: string;
-  readonly second: 'up' | 'down';
+  /** What becomes of the other follower of three, or of the leader of two. */
+  readonly second: 'up' | 'down' | 'short' | 'none';
 }
 
 export interface SpaceOutcome {
-  /** Whether these work in the end, on the member that has room and runs. */
+  /** Whether these work in the end, on the member that led at the start. */
   readonly reads: boolean;
   readonly writes: boolean;
   /** `behind`: it takes clients, but cannot answer a linearizable read. */
@@ -62,40 +77,42 @@ export interface SpaceOutcome {
 export class SpaceScene {
   readonly #world: SimWorld;
   readonly #clients: Clients;
+  readonly #row: SpaceRow;
   #first: Machine;
   #full: Machine | undefined;
 
-  constructor(quotaMode: 'in-use' | 'size') {
+  constructor(quotaMode: 'in-use' | 'size', row: SpaceRow) {
+    const { members } = row;
+    this.#row = row;
     this.#world = new SimWorld({
-      ...drawScenario({ seed: 1, ticks: 0, members: 3, mild: true }),
+      ...drawScenario({ seed: 1, ticks: 0, members, mild: true }),
       ...{ syncMaxUs: 2000, snapshotCount: KEPT_ENTRIES, catchupEntries: KEPT_ENTRIES },
       ...{ walSegmentBytes: 32 * 1024, maxWalFiles: 1, compactionBatchLimit: 1000 },
       ...{ quotaMode, quotaBytes: 2 ** 30, scrubIntervalMs: 0, commitIntervalMs: 100 },
-      volumeBytes: new Array(3).fill(4 * RESERVE_BYTES),
+      volumeBytes: new Array(members).fill(4 * RESERVE_BYTES),
     });
     this.#clients = new Clients(this.#world);
   }
 
-  async play(row: SpaceRow): Promise<SpaceOutcome> {
+  async play(): Promise<SpaceOutcome> {
+    const row = this.#row;
     const { machines } = this.#world;
     for (const machine of machines) machine.boot();
     await this.run(3);
     this.#first = this.#world.leader.machine;
-    const [second, full] = machines.filter((machine) => machine !== this.#first);
-    this.#full = full;
-    full.store.rewriteMs = 200;
-    await this.putValues(18, (i) => `key/${i}`);
-    // Old log goes first, so that its deletion frees nothing later.
-    for (const level of [1.4, row.level]) {
-      full.volume.fill(level);
-      await this.run(2);
-    }
+    const followers = machines.filter((machine) => machine !== this.#first);
+    this.#full = followers.pop() ?? this.#first;
+    const second = followers.pop() ?? this.#first;
+    for (const { store } of [this.#full, second]) store.rewriteMs = 200;
+    await this.putValues(Math.round((row.data * RESERVE_BYTES) / VALUE.length), (i) => `key/${i}`);
+    await this.#fill(this.#full, row.level);
 
     this.#cutOff(true);
     await BACKLOGS[row.backlog](this);
     this.#cutOff(false);
     await this.run(2);
     if (row.second === 'down') second.crash('kill');
+    if (row.second === 'short') await this.#fill(second, SHORT_LEVEL);
     await this.run(6);
     await LOADS[row.load](this);
     await this.run(4);
@@ -107,7 +124,9 @@ export class SpaceScene {
     for (let step = 0; step < Math.round(seconds / STEP_SECONDS); step++) {
       await this.#world.run(STEP_SECONDS * 1e6);
       if (this.#world.failure !== undefined) throw this.#world.failure;
-      if (this.#full?.isUp && this.#full.volume.freeBytes < 0) this.#full.crash('kill');
+      for (const machine of this.#world.machines) {
+        if (machine.isUp && machine.volume.freeBytes < 0) machine.crash('kill');
+      }
     }
   }
 
@@ -131,6 +150,20 @@ export class SpaceScene {
     await this.run(STEP_SECONDS);
   }
 
+  /** Deletes keys and compacts their history, as the manual advises. */
+  async deletePrefix(prefix: string): Promise<void> {
+    const range = { key: utf8Bytes(prefix), rangeEnd: utf8Bytes(`${prefix}~`) };
+    const raw = encodeDeleteRangeRequest(createDeleteRangeRequest(range));
+    this.#clients.write('delete', this.#first, PayloadField.deleteRange, raw, () => undefined);
+    await this.run(1);
+    await this.compact();
+  }
+
+  /** The other program on the full member's disk takes or returns space. */
+  leaveFree(level: number): void {
+    this.#full.volume.fill(level);
+  }
+
   /** The share of ten seconds for which the member is out, if every fifth measurement is slow. */
   async outShareWhileSlow(delayMs: number): Promise<number> {
     const { volume, process } = this.#full;
@@ -142,6 +175,14 @@ export class SpaceScene {
       if (!process.takesClients) outCount++;
     }
     return outCount / 1000;
+  }
+
+  async #fill({ volume }: Machine, level: number): Promise<void> {
+    // Old log goes first, so that its deletion frees nothing later.
+    for (const step of [1.4, level]) {
+      volume.fill(step);
+      await this.run(2);
+    }
   }
 
   #cutOff(isCut: boolean): void {
