@@ -1,6 +1,19 @@
 // What a lasting shortage of disk space costs with --quota-mode=in-use, beside the same run with
 // etcd's mode. UPDATE=1 rewrites space-outcomes.txt. A failure means that an outcome has changed:
 // read the diff for rows that have become worse.
+//
+// Each special case of plan-space.ts has a row that is worse without it:
+//
+// case                         members, reserves, backlog, load, second   without it
+// willShrink, to rejoin        3, 0.45, nothing, deletes, up              the member stays out
+// willShrink, to stay          3, 0.45, entries, deletes, up              it does not catch up
+// DISK_REJOIN_LEVEL            3, 0.45, nothing, gets 0.9, up             it stays out
+// isNeeded, to rejoin          3, 0.45, nothing, idle, short              it stays out
+// the alarm at a reserve       1, 1.4, nothing, overflows, none           writes stay refused
+// the alarm at half of one     3, 0.7, nothing, idle, down                writes are refused
+// the same for a pair          2, 0.7, nothing, idle, up                  writes are refused
+// a removal that cannot wait   2, 0.9, nothing, compacts, up              writes are refused
+// a removal that can           3, 0.7, nothing, compacts, up              6 rewrites instead of 4
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
@@ -28,7 +41,7 @@ const CLUSTERS = [
 
 /** These stores are so large that a removal of deleted records needs more than half a reserve. */
 const SHORTAGES = [
-  { data: 0.5, level: 1.4, backlog: 'nothing', load: 'grows, undoes' },
+  { data: 0.5, level: 1.4, backlog: 'nothing', load: 'overflows' },
   { data: 0.5, level: 0.9, backlog: 'nothing', load: 'compacts' },
   { data: 0.5, level: 0.7, backlog: 'nothing', load: 'idle' },
   { data: 0.5, level: 0.45, backlog: 'nothing', load: 'idle' },

@@ -34,7 +34,7 @@ export const BACKLOGS: Record<string, (scene: SpaceScene) => unknown> = {
   },
 };
 
-/** What happens during the shortage. Writers send 0.8 reserves, or 1.2 that they delete again. */
+/** What happens meanwhile. Writers send 0.8 reserves; `overflows` adds and deletes 1.2. */
 const LOADS: Record<string, (scene: SpaceScene) => unknown> = {
   idle: () => undefined,
   grows: (scene) => scene.putValues(80, (i) => `new/${i}`),
@@ -45,7 +45,7 @@ const LOADS: Record<string, (scene: SpaceScene) => unknown> = {
     }
   },
   deletes: (scene) => scene.deletePrefix('key/'),
-  'grows, undoes': async (scene) => {
+  overflows: async (scene) => {
     await scene.putValues(120, (i) => `new/${i}`);
     await scene.deletePrefix('new/');
   },
