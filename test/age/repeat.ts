@@ -1,12 +1,14 @@
-// Repeats an operation N and then 10 N times, and requires that nothing grows. Caches fill and code
-// is compiled meanwhile, so a resource that grew gets further rounds: a leak grows in all of them.
+// Repeats an operation N times and then in rounds of 10 N, and requires that nothing grows. Caches
+// fill and code is compiled in the first rounds, so only the total growth of the others counts.
 
 import { invariant } from '../support/failure.ts';
 import type { Held } from './resources.ts';
 
-const ROUNDS_MAX = 12;
+/** In the short form, a member's heap levels in round four to six. */
+const WARM_UP_ROUNDS = 6;
+const JUDGED_ROUNDS = 6;
 
-/** Growth in one round that counts as noise, in bytes. Resources that are counted get 2. */
+/** Growth per round that counts as noise, in bytes. Resources that are counted get 2. */
 const NOISE: Held = { heap: 128 * 1024, native: 512 * 1024 };
 
 export interface Repetition {
@@ -17,35 +19,46 @@ export interface Repetition {
 }
 
 export async function expectLevel(repetition: Repetition): Promise<string> {
-  const { leaks, rounds } = await findLeaks(repetition);
+  const leaks = leaksOf(await measureRounds(repetition));
   const each = 10 * repetition.count;
   const texts = [...leaks].map(([name, growths]) => `${name} grows by ${growths.join(', ')}`);
   invariant(leaks.size === 0, `in rounds of ${each}, ${texts.join('; ')}`);
-  return `level in round ${rounds} of ${each} each`;
+  return `level in ${JUDGED_ROUNDS} rounds of ${each} each`;
 }
 
 /** The control: with a leak of this resource, the same rounds must name it. */
 export async function expectLeak(repetition: Repetition, planted: string): Promise<string> {
-  const { leaks } = await findLeaks(repetition, planted);
+  const leaks = leaksOf(await measureRounds(repetition, planted));
   await repetition.measure();
   invariant(leaks.has(planted), `the leak of ${planted} was not found`);
   return `${planted} grows by ${leaks.get(planted)?.join(', ')}`;
 }
 
-async function findLeaks({ count, run, measure }: Repetition, planted?: string) {
-  await run(count);
-  let before = await measure(planted);
-  const leaks = new Map(Object.keys(before).map((name): [string, number[]] => [name, []]));
-  let rounds = 0;
-  for (; rounds < ROUNDS_MAX && leaks.size > 0; rounds++) {
-    await run(10 * count);
-    const after = await measure(planted);
-    for (const [name, growths] of leaks) {
-      const growth = after[name] - before[name];
-      if (growth <= (NOISE[name.split(' ')[1]] ?? 2)) leaks.delete(name);
-      else growths.push(growth);
-    }
-    before = after;
+/**
+ * The resources that leak, each with its growth in the rounds after the warm-up. `samples` are what
+ * was held before the first round, and after each.
+ */
+export function leaksOf(samples: readonly Held[]): Map<string, number[]> {
+  const [warm, ...judged] = samples.slice(WARM_UP_ROUNDS);
+  const leaks = new Map<string, number[]>();
+  for (const name of Object.keys(warm)) {
+    const growths = judged.map((held, i) => held[name] - (judged[i - 1] ?? warm)[name]);
+    const total = growths.reduce((sum, growth) => sum + growth);
+    const isLevel = total <= growths.length * (NOISE[name.split(' ')[1]] ?? 2);
+    if (!isLevel) leaks.set(name, growths);
   }
-  return { leaks, rounds };
+  return leaks;
+}
+
+async function measureRounds(
+  { count, run, measure }: Repetition,
+  planted?: string,
+): Promise<Held[]> {
+  await run(count);
+  const samples = [await measure(planted)];
+  for (let round = 0; round < WARM_UP_ROUNDS + JUDGED_ROUNDS; round++) {
+    await run(10 * count);
+    samples.push(await measure(planted));
+  }
+  return samples;
 }
