@@ -11,6 +11,7 @@ export interface StrandedLoginDeps {
   readonly clock: Clock;
   readonly requestTimeoutMs: number;
   readonly leaseTtlSeconds: (id: bigint) => number | undefined;
+  readonly voterCount: () => number;
 }
 
 interface FirstLogin {
@@ -48,18 +49,19 @@ export class StrandedLogins {
     return first.token === call.metadata('token') && lastedMs >= requestTimeoutMs;
   }
 
-  /** Notes the first renewal of a keep-alive stream. */
+  /** Notes the first renewal of a keep-alive stream. The next ones may go to the other members. */
   noteRenewal(call: GrpcCall, id: bigint): void {
-    this.noteLeaseCall(call, this.#deps.leaseTtlSeconds(id) ?? 0);
+    const { leaseTtlSeconds, voterCount } = this.#deps;
+    this.noteLeaseCall(call, voterCount() * (leaseTtlSeconds(id) ?? 0));
   }
 
   /**
-   * Notes a grant or a renewal with its TTL, within which the next renewal is due. Only the stream
+   * Notes a grant or a renewal, with the time within which the next renewal is due. Only the stream
    * of `KeepAlive` always requires a leader.
    */
-  noteLeaseCall(call: GrpcCall, ttlSeconds: number): void {
+  noteLeaseCall(call: GrpcCall, dueSeconds: number): void {
     if (call.metadata('hasleader') === 'true') return;
-    const untilMs = this.#deps.clock.monotonicMs() + 1000 * ttlSeconds;
+    const untilMs = this.#deps.clock.monotonicMs() + 1000 * dueSeconds;
     this.#holders.set(call.peer, Math.max(untilMs, this.#holders.get(call.peer) ?? untilMs));
   }
 

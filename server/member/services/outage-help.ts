@@ -21,6 +21,7 @@ export function createOutageHelp(
     clock: SYSTEM_CLOCK,
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
     leaseTtlSeconds: (id: bigint) => lessor.grantedTtlSeconds(id),
+    voterCount: () => raft.confState().voters.length,
   };
   const stranded = new StrandedLogins(shared);
   if (!config.redirectWhenCutOff) return { stranded, redirects: undefined };
@@ -29,7 +30,6 @@ export function createOutageHelp(
     awaitsToken: (call) => access.awaitedIndexOf(call) > 0,
     isStranded: (call) => stranded.isStranded(call),
     isAuthEnabled: () => access.rules.isEnabled,
-    voterCount: () => raft.confState().voters.length,
     heartbeatMs: config.heartbeatIntervalMs,
   });
   host.scheduler.every(config.heartbeatIntervalMs, () => redirects.tick());

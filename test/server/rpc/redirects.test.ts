@@ -51,6 +51,7 @@ beforeEach(() => {
     clock: time,
     requestTimeoutMs: 7000,
     leaseTtlSeconds: () => 40,
+    voterCount: () => 3,
   });
   redirects = new Redirects({
     absence,
@@ -301,10 +302,13 @@ describe('KeepAliveOnce', () => {
     expect(repeat(() => logIn('expired')).message).toBe(TIMEOUT);
   });
 
-  it('goes on with an expired token once the lease that it renewed has ended', () => {
+  it.each([
+    [100, TIMEOUT],
+    [121, undefined],
+  ])('%i s after renewing for 40 s at one of three members, ends with %s', (seconds, message) => {
     renew();
-    world.time.advance(41_000);
-    expect(repeat(() => logIn('expired'))).toBeUndefined();
+    world.time.advance(1000 * seconds);
+    expect(repeat(() => logIn('expired'))?.message).toBe(message);
   });
 
   it('fails with an expired token after a grant, but only while that lease may live', () => {
