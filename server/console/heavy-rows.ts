@@ -39,17 +39,17 @@ export class HeavyRows<Field extends string> {
     if (this.#weighed.includes(field)) row.credit += amount;
   }
 
-  /** A negative weight may cancel one on another member, so rows are chosen by magnitude. */
+  /** After the heaviest, rows are chosen by magnitude, for the sums over all members. */
   top(limit: number): Row<Field>[] {
     const rows = [...this.#rows].map(([name, { sums }]) => ({
       name,
       sums,
       weight: this.#weighed.reduce((sum, field) => sum + sums[field], 0),
     }));
-    return rows
-      .sort((a, b) => Math.abs(b.weight) - Math.abs(a.weight))
-      .slice(0, limit)
-      .sort((a, b) => b.weight - a.weight);
+    const byWeight = (a: { weight: number }, b: { weight: number }): number => b.weight - a.weight;
+    const others = rows.sort(byWeight).splice(1);
+    others.sort((a, b) => Math.abs(b.weight) - Math.abs(a.weight));
+    return [...rows, ...others].slice(0, limit).sort(byWeight);
   }
 
   #evictHalf(): void {

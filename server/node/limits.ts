@@ -190,10 +190,10 @@ export const REVISION_SAMPLE_INTERVAL_MS = 300_000;
 export const SWEEP_RETRY_MS = 20;
 
 /**
- * The part of the wait for a sweep's thread that counts as the work of a HashKV call. Reads also
- * count about half of their cost.
+ * The part of the wait for a sweep's thread that counts as the work of a HashKV call. The wait
+ * grows on a busy machine, and an occasional hash must not outrank a steady load.
  */
-export const SWEEP_WORK_FRACTION: number = 1 / 2;
+export const SWEEP_WORK_FRACTION: number = 1 / 4;
 
 /** While writers are active, a sweep pauses for this multiple of its slice's duration. */
 export const SWEEP_PAUSE_FACTOR = 3;

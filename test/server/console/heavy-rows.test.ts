@@ -21,4 +21,5 @@ it('keeps a large negative row within the limit, as the last', () => {
   for (const [name, leases] of Object.entries({ revoker: -80, reader: 0, small: 1, leaker: 9 }))
     rows.add(name, 'leases', leases);
   expect(rows.top(2).map(({ name }) => name)).toEqual(['leaker', 'revoker']);
+  expect(rows.top(1).map(({ name }) => name)).toEqual(['leaker']);
 });
