@@ -88,6 +88,7 @@ async function moreHeaders(user: Json): Promise<Record<string, string | string[]
   }
   // Node.js writes a header as Latin-1, and the API server reads UTF-8.
   const encoded = (text: unknown): string => Buffer.from(String(text)).toString('latin1');
+  if (user['as']) headers['Impersonate-User'] = encoded(user['as']);
   if (user['as'] && uid) headers['Impersonate-Uid'] = encoded(uid);
   if (user['as'] && Array.isArray(groups)) headers['Impersonate-Group'] = groups.map(encoded);
   return headers;

@@ -99,7 +99,7 @@ const FILES: Readonly<Record<string, object | string | Buffer>> = {
   windows: Buffer.from(`\ufeff${dump(site('stage')).replaceAll('\n', '\r\n')}`, 'utf16le'),
   proxy: site('proxy', 'proxy', { cluster: { server: `http://127.0.0.1:${plainPort}/proxy` } }),
   posing: site('stage', 'stage', {
-    user: { token: 't', as: 'ada', 'as-groups': ['дежурные'], 'as-uid': '7' },
+    user: { token: 't', as: 'josé', 'as-groups': ['дежурные'], 'as-uid': '7' },
   }),
   untrusted: site('stage', 'stage', { cluster: { 'certificate-authority': '' } }),
   'far/file': site('far', 'prod', { cluster: relative, user: { tokenFile: 'token' } }),
@@ -145,7 +145,7 @@ const TABLE: readonly Row[] = [
   ['unindented', '', STAGE],
   ['windows', '', STAGE],
   ['proxy', '', 'proxy proxy-ns nobody'],
-  ['posing', '', 'stage stage-ns t+ada+дежурные+7'],
+  ['posing', '', 'stage stage-ns t+josé+дежурные+7'],
   ['picks-prod:far/file', '', 'far far-ns from-file'],
   ['picks-prod:far/program', '', 'far far-ns from-program'],
   ['stage:prod', '--context=prod', PROD],
