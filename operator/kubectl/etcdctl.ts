@@ -7,7 +7,7 @@ import { lookup } from 'node:dns/promises';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, extname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { parseArgs, promisify } from 'node:util';
 import type { Command } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { adminsOf, callsAsRoot, ROOT } from '../api/auth.ts';
@@ -23,6 +23,13 @@ type Environment = Readonly<Record<string, string>>;
 
 /** Returns an exit code. `isByName` is false for forwarded ports. */
 type Use = (environment: Environment, directory: string, isByName: boolean) => Promise<number>;
+
+interface Reach {
+  /** The members that get a forwarded port. Default: the healthy voters. */
+  readonly members?: readonly string[];
+  /** The arguments of etcdctl, whose timeouts also apply to finding the members. */
+  readonly args?: readonly string[];
+}
 
 /** The etcdctl that ships with this program. */
 const ETCDCTL: string = join(
@@ -72,7 +79,7 @@ async function runOnAll(
     const words = [...process.execArgv, ETCDCTL, ...(isByName ? args : args.toSpliced(flagAt, 1))];
     return exitCodeOf(process.execPath, words, environment);
   };
-  await within(workplace, cluster, run, names(true));
+  await within(workplace, cluster, run, { members: names(true), args });
   if (missing.length > 0)
     throw new ExitError(Exit.error, `left out, as they do not answer: ${missing.join(', ')}`);
 }
@@ -100,9 +107,9 @@ export async function runEtcdctl(
   cluster: EtcdCluster,
   args: readonly string[],
 ): Promise<void> {
-  await within(workplace, cluster, (environment) =>
-    exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], environment),
-  );
+  const run: Use = (environment) =>
+    exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], environment);
+  await within(workplace, cluster, run, { args });
 }
 
 /** Returns etcdctl's JSON output. */
@@ -171,6 +178,17 @@ async function isElsewhere({ status }: EtcdCluster, environment: Environment): P
   return ids.length > 0 && !!clusterID && !ids.includes(clusterID.replace(/^0+/, ''));
 }
 
+function timeoutsIn(args: readonly string[]): Environment {
+  const text = { type: 'string' } as const;
+  const options = { 'command-timeout': text, 'dial-timeout': text };
+  const { values } = parseArgs({ args: [...args], options, strict: false });
+  const { 'command-timeout': command, 'dial-timeout': dial } = values;
+  return {
+    ...(typeof command === 'string' && { ETCDCTL_COMMAND_TIMEOUT: command }),
+    ...(typeof dial === 'string' && { ETCDCTL_DIAL_TIMEOUT: dial }),
+  };
+}
+
 /** Undefined if no endpoint is the leader. */
 async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
   const leader = (await endpointStatuses(environment))?.find((answer) => {
@@ -185,7 +203,7 @@ async function within(
   workplace: Workplace,
   cluster: EtcdCluster,
   use: Use,
-  members: readonly string[] = healthyVoters(cluster),
+  { members = healthyVoters(cluster), args = [] }: Reach = {},
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'kubectl-etcd-ts-'));
   // Survive signals in order to delete the directory. The child exits on the same signal.
@@ -208,7 +226,7 @@ async function within(
     );
     const isByName =
       workplace.canCallMembersByName ||
-      (workplace.isInPod && !(await isElsewhere(cluster, byName)));
+      (workplace.isInPod && !(await isElsewhere(cluster, { ...byName, ...timeoutsIn(args) })));
     const ports = isByName ? undefined : await forwardPorts(workplace.kubectlFlags, members);
     try {
       exitCode = await use(ports ? environmentFor(ports.addresses) : byName, directory, isByName);
