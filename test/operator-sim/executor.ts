@@ -156,7 +156,7 @@ export function perform(world: World, action: Action): string | undefined {
       if (typeof pod === 'string') return pod;
       const status = { phase: 'Pending', ready: false } as const;
       if (!api.create(api.pods, { ...pod, status }, nowMs)) return markAgain(world, action.pod);
-      world.versionsAtCreation.set(pod.metadata.name, api.cluster?.status?.version);
+      world.versionsAtCreation.set(pod.metadata.name, world.answeredVersion);
       return undefined;
     }
     case 'patchPod':

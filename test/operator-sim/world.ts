@@ -77,7 +77,9 @@ export class World {
   startChance: number;
   /** Pods whose container is kept from running, with what Kubernetes says of it. */
   readonly held: Map<string, ContainerStatus>;
-  /** By Pod, the running version in the cluster's status when the operator created the Pod. */
+  /** The lowest version in the last round in which members of the cluster answered the operator. */
+  answeredVersion: string | undefined = undefined;
+  /** By Pod, `answeredVersion` when the operator created the Pod. */
   readonly versionsAtCreation: Map<string, string | undefined> = new Map();
   /** Pods that the operator cannot talk to, though everybody else can. */
   readonly hidden: Set<string>;
@@ -182,6 +184,10 @@ export class World {
     if (seen.cluster === undefined) return undefined;
     const statuses = new Map<string, StatusResult>();
     for (const pod of this.api.pods.values()) statuses.set(pod.metadata.name, this.#ask(pod));
+    const versions = [...statuses.values()].flatMap((each) =>
+      each.kind === 'answered' && each.clusterId === this.etcd.clusterId ? each.version : [],
+    );
+    this.answeredVersion = versions.sort()[0] ?? this.answeredVersion;
     const isFound = this.#isLeaderFound() && !this.hasNoEndpoints();
     const isReachable = isFound && isLetIn(this);
     const auth = observeUsers(this, isFound);
