@@ -1,12 +1,11 @@
 // The experiment `fleet`: what idle clusters cost the operator, how soon it notices a failed member,
-// and what it makes of healthy ones when it is short of processor time. The first program founds
-// one cluster, which is copied, and each then takes the fleet over in turn. Needs root.
+// and what it makes of healthy ones when it is short of processor time. Each program founds
+// one cluster, which is copied: it would roll the members of another. Needs root.
 
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { at } from '../../lib/base/assert.ts';
 import { Cgroup } from '../../test/support/cgroup.ts';
 import { delay, until } from '../../test/support/until.ts';
 import { memoryOfEach, usageOf } from '../load/process-usage.ts';
@@ -30,17 +29,19 @@ const SHORT_MS = 45_000;
 const NOTICE_MS_MAX = 300_000;
 
 export async function runFleet(sides: readonly Side[], size: number): Promise<void> {
+  for (const side of sides) await runSide(side, size);
+}
+
+async function runSide(side: Side, size: number): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'etcd-ts-fleet-'));
   await withFleet(folder, async (fleet) => {
-    const founder = await FleetOperator.start(fleet, { root: rootOf(at(sides, 0)), folder });
+    const founder = await FleetOperator.start(fleet, { root: rootOf(side), folder });
     await fleet.grow(1);
     await founder.whenRounds((await founder.counts()).rounds + 2);
     await founder.process.stop();
     await fleet.multiply(size);
-    for (const side of sides) {
-      let limitMib = LIMIT_MIB.first;
-      while (!(await measure(fleet, side, { folder, limitMib }))) limitMib += LIMIT_MIB.step;
-    }
+    let limitMib = LIMIT_MIB.first;
+    while (!(await measure(fleet, side, { folder, limitMib }))) limitMib += LIMIT_MIB.step;
   });
   await rm(folder, { recursive: true });
 }
