@@ -1,7 +1,7 @@
 // A timer for judging whether another process answers in time. It counts only the time in which
 // this process could have read the answer.
 //
-// It advances in ticks, and a late tick counts for little more than a punctual one. Each tick takes
+// It advances in ticks, and a late tick counts only up to a bound. Each tick takes
 // a turn of the event loop, in which all waiting input is read. So the timer is exact while the
 // process keeps up, slows down with a process that is throttled or paused, and always ends.
 import { ATTENDING_TICK_MS, ATTENDING_TICK_MS_MAX } from './limits.ts';
@@ -13,14 +13,19 @@ export interface Timers {
 }
 
 /** Calls back once, after `delayMs` or later. The returned function cancels the call. */
-export function afterAttending(timers: Timers, delayMs: number, call: () => void): () => void {
+export function afterAttending(
+  timers: Timers,
+  delayMs: number,
+  call: () => void,
+  tickMsMax: number = ATTENDING_TICK_MS_MAX,
+): () => void {
   let cancel: () => void;
   const tick = (leftMs: number): void => {
     const [tickMs, sinceMs] = [Math.min(leftMs, ATTENDING_TICK_MS), timers.nowMs()];
     cancel = timers.after(tickMs, () => {
       // The clock may have been set back.
       const passedMs = Math.max(timers.nowMs() - sinceMs, tickMs);
-      const restMs = leftMs - Math.min(passedMs, ATTENDING_TICK_MS_MAX);
+      const restMs = leftMs - Math.min(passedMs, tickMsMax);
       if (restMs > 0) tick(restMs);
       else call();
     });

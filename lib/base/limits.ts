@@ -95,5 +95,8 @@ export const SHARED_TICK_MS = 100;
 
 /** Most answers arrive within the first tick of a timer that counts attended time. */
 export const ATTENDING_TICK_MS = 25;
-/** The most that a tick counts for. A second then has 25 turns, enough to connect with TLS. */
-export const ATTENDING_TICK_MS_MAX = 40;
+/**
+ * The most that a tick counts for. It covers one period of a CPU limit, so a throttled process that
+ * keeps up with its input still notices a slow answer. A second has at least eight turns.
+ */
+export const ATTENDING_TICK_MS_MAX = 125;

@@ -13,6 +13,8 @@ export const CONCURRENT_RECONCILES = 4;
  * sooner, and unresponsive clusters must not occupy all workers.
  */
 export const SLOW_MEMBERS_MS = 200;
+/** The most that a late tick counts toward it. Less than for a deadline, since rounds add load. */
+export const SLOW_MEMBERS_TICK_MS_MAX = 40;
 
 /** A member that does not answer must not hold up the round of a cluster. */
 export const STATUS_DEADLINE_MS = 2_000;

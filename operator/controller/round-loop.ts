@@ -10,6 +10,7 @@ import {
   CONCURRENT_RECONCILES,
   JITTER_FRACTION,
   SLOW_MEMBERS_MS,
+  SLOW_MEMBERS_TICK_MS_MAX,
   STATUS_AGE_MS_MAX,
   STOP_GRACE_MS,
 } from './limits.ts';
@@ -131,10 +132,12 @@ export class RoundLoop {
 
   #awaitMembers<T>(key: string, asked: Promise<T>): Promise<T> {
     // If the operator's own delay counted, each late round would admit another and slow them all.
-    const cancel = afterAttending(this.#options.clock, SLOW_MEMBERS_MS, () => {
+    const stepAside = (): void => {
       this.#aside.add(key);
       this.#fill();
-    });
+    };
+    const { clock } = this.#options;
+    const cancel = afterAttending(clock, SLOW_MEMBERS_MS, stepAside, SLOW_MEMBERS_TICK_MS_MAX);
     return asked.finally(cancel);
   }
 

@@ -21,14 +21,14 @@ function run(lateMs: number): { readonly nowMs: number; readonly turns: number }
   return { nowMs, turns };
 }
 
-it.each([0, 1, 7, 15])('ends on time when each tick is %i ms late', (lateMs) => {
+it.each([0, 1, 7, 15, 90])('ends on time when each tick is %i ms late', (lateMs) => {
   const { nowMs } = run(lateMs);
   expect(nowMs).toBeGreaterThanOrEqual(2_000);
   expect(nowMs).toBeLessThanOrEqual(2_000 + lateMs);
 });
 
-it.each([90, 60_000])('takes fifty turns when each is %i ms late', (lateMs) => {
-  expect(run(lateMs).turns).toBe(50);
+it.each([200, 60_000])('takes sixteen turns when each is %i ms late', (lateMs) => {
+  expect(run(lateMs).turns).toBe(16);
 });
 
 it('ends although the clock is set back', () => {
