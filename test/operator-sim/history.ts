@@ -304,7 +304,7 @@ export function whyUnfinished({ api, etcd, space }: World): string | undefined {
   if (api.cluster?.status?.opened !== undefined) return `ports are open: ${said}`;
   if (api.cluster?.status?.caRotation !== undefined) return `authorities change: ${said}`;
   if (replicas === 0) return api.pods.size > 0 ? `Pods at replicas 0: ${said}` : undefined;
-  // A version that etcd does not allow, asked for in the storm, is a rest as well, but no outage is.
+  // A version that etcd does not allow, asked for in the storm, is a rest too, given a quorum.
   if (progress?.reason === 'VersionSkew' && etcd.hasQuorum()) return undefined;
   const isWhole =
     etcd.voters().length === replicas &&
