@@ -46,7 +46,7 @@ export interface MaintenancePort {
   revision(): number;
   defragment(done: (error?: unknown) => void): void;
   hash(done: (result: number | Error) => void): void;
-  hashKv(revision: number, payer: UnaryCall, done: (result: HashKvLook | Error) => void): void;
+  hashKv(revision: number, done: (result: HashKvLook | Error) => void, payer: UnaryCall): void;
   moveLeader(targetId: bigint, done: (error?: EtcdError) => void): void;
   /** Passes the cluster version to `done`. */
   downgrade(request: DowngradeRequest, done: (result: string | Error) => void): void;
@@ -149,7 +149,7 @@ function hash(deps: MaintenanceServiceDeps, call: UnaryCall): void {
 function hashKv(deps: MaintenanceServiceDeps, call: UnaryCall): void {
   const { revision } = decodeHashKVRequest(call.message);
   requireAdmin(deps.access, call);
-  deps.port.hashKv(revision, call, (result) => {
+  const answer = (result: HashKvLook | Error): void => {
     if (result instanceof Error) {
       failCall(call, result);
       return;
@@ -157,7 +157,8 @@ function hashKv(deps: MaintenanceServiceDeps, call: UnaryCall): void {
     const { hash: value, compactRevision, hashRevision, currentRevision } = result;
     const header = deps.header.header(currentRevision);
     call.respondBytes(encodeHashKVResponse({ header, hash: value, compactRevision, hashRevision }));
-  });
+  };
+  deps.port.hashKv(revision, answer, call);
 }
 
 function moveLeader(deps: MaintenanceServiceDeps, call: UnaryCall): void {

@@ -176,7 +176,7 @@ function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
 
 function hashKv(
   { node, store }: Member,
-  ...[revision, payer, done]: Parameters<MaintenancePort['hashKv']>
+  ...[revision, done, payer]: Parameters<MaintenancePort['hashKv']>
 ): void {
   try {
     node.background.hashKv(
