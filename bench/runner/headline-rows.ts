@@ -36,11 +36,11 @@ export const UNDER_KUBERNETES: HeadlineTable = {
   title: 'Under Kubernetes',
   headlines: [
     kubernetes('start of the API server on the Pods', 'API server start, s', 's'),
-    kubernetes('writes before the Pods: p50', 'p50 ms', 'ms'),
-    kubernetes('writes before the Pods: p99', 'p99 ms', 'ms'),
+    kubernetes('median write latency, before the Pods are created', 'p50 ms', 'ms'),
+    kubernetes('the same, p99', 'p99 ms', 'ms'),
     kubernetes('the same, p99 until the watch event', 'events: p99 ms', 'ms'),
-    kubernetes('writes with the Pods: p99', 'with the Pods: p99 ms', 'ms'),
-    kubernetes('the same, p99 during a compaction', 'compaction: p99 ms', 'ms'),
+    kubernetes('p99 of write latency, with the Pods', 'with the Pods: p99 ms', 'ms'),
+    kubernetes('the same, during a compaction', 'compaction: p99 ms', 'ms'),
     kubernetes(
       'processor time of a minute with 50 Pod updates a second',
       'Pod updates: CPU s',
@@ -60,23 +60,11 @@ export const UNDER_KUBERNETES: HeadlineTable = {
   ],
 };
 
-const README_FIGURES = [
-  'p50 ms',
-  'Pod updates: CPU s',
-  'before the Pods: anonymous MB',
-  'with the Pods: anonymous MB',
-  'leader killed: pause ms',
-];
-
-export const README_TABLE: HeadlineTable = {
-  ...UNDER_KUBERNETES,
-  headlines: UNDER_KUBERNETES.headlines.filter(({ figure }) => README_FIGURES.includes(figure)),
-};
-
 function ofNodes(nodes: number): Headline[] {
   const rows = [
     ['processor time at the peak', 'peak: processor time, ms/s', 'ms/s'],
     ['p50 of writes at the peak', 'peak: p50 of writes, ms', 'ms'],
+    ['p99 of writes at the peak', 'peak: p99 of writes, ms', 'ms'],
     ['p99 of writes during a compaction', 'compaction: p99 of writes, ms', 'ms'],
     ['p99 of events beside a full list', 'full list: p99 of events, ms', 'ms'],
     ['duration of that list', 'full list: duration of the task, s', 's'],
@@ -123,4 +111,21 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
   UNDER_KUBERNETES,
   EVERYDAY,
   SINGLE_LOADS,
+];
+
+const README_FIGURES = [
+  'p50 ms',
+  'Pod updates: CPU s',
+  'before the Pods: anonymous MB',
+  'with the Pods: anonymous MB',
+  'leader killed: pause ms',
+];
+
+/** Both are of three members. */
+export const README_TABLES: readonly HeadlineTable[] = [
+  { ...CLUSTER_LOAD, headlines: ofNodes(1000) },
+  {
+    ...UNDER_KUBERNETES,
+    headlines: UNDER_KUBERNETES.headlines.filter(({ figure }) => README_FIGURES.includes(figure)),
+  },
 ];

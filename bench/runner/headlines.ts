@@ -6,7 +6,7 @@ import {
   HEADLINE_TABLES,
   type Headline,
   type HeadlineTable,
-  README_TABLE,
+  README_TABLES,
 } from './headline-rows.ts';
 import { tableLines } from './markdown-table.ts';
 import { sourceOf } from './reference-page.ts';
@@ -25,7 +25,8 @@ export function withHeadlines(page: string, results: readonly RowResult[]): stri
 
 /** The README with its generated part replaced. */
 export function withReadmeTable(page: string, results: readonly RowResult[]): string {
-  return withGenerated(page, linesOf(README_TABLE, results));
+  const lines = README_TABLES.flatMap((table) => linesOf(table, results));
+  return withGenerated(page, lines);
 }
 
 /** A section for each table that has results. */

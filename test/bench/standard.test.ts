@@ -44,7 +44,7 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
   );
 });
 
-it("the README's table under Kubernetes is the published one", () => {
+it("the README's tables under Kubernetes' load are the published ones", () => {
   expect(readme).toBe(withReadmeTable(readme, results));
 });
 
