@@ -15,6 +15,9 @@ const PHASES = ['queue', 'agreement', 'disk', 'apply', 'response'] as const;
 
 type Phase = (typeof PHASES)[number];
 
+/** The longest phase of a call, or `entry` for the line of an entry without a call. */
+type LineKind = Phase | 'entry';
+
 interface Trace {
   readonly phases: Readonly<Record<Phase, number>>;
   readonly tookMs: number;
@@ -23,7 +26,7 @@ interface Trace {
   subject(): CallSubject;
 }
 
-/** The last line of a phase, and the highest figures of the lines in its second. */
+/** The last line of a kind, and the highest figures of the lines in its second. */
 interface Logged {
   readonly atMs: number;
   readonly tookMs: number;
@@ -36,8 +39,8 @@ export class RequestTraces {
   readonly #entries: EntryTimes;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** By longest phase, so that the many requests that wait do not hide the one that works. */
-  readonly #logged: Map<Phase, Logged> = new Map();
+  /** By kind, so that the many requests that wait do not hide the one that works. */
+  readonly #logged: Map<LineKind, Logged> = new Map();
   /** The entry of the last write that has a line. */
   #loggedIndex = 0;
 
@@ -60,31 +63,46 @@ export class RequestTraces {
       remote: peer.remoteAddress,
       subject,
     };
-    if (this.#log(trace, endMs)) this.#loggedIndex = content.times.entryIndex || this.#loggedIndex;
+    if (this.#log(longestOf(phases), trace, endMs))
+      this.#loggedIndex = content.times.entryIndex || this.#loggedIndex;
   }
 
   /** Covers the entries without a traced call here: expiries, and those of other members. */
-  traceApply({ tookMs, workMs, entryCount, index, command, result }: SlowApply): void {
-    if (tookMs <= this.thresholdMs || index === this.#loggedIndex) return;
+  traceApply(apply: SlowApply): void {
+    const { tookMs, workMs, entryCount, index, command, result } = apply;
+    if (tookMs <= this.thresholdMs || index === this.#loggedIndex || apply.isResponseDue) return;
     const subject = (): CallSubject =>
       command === undefined
         ? { operation: 'apply', detail: { entries: entryCount } }
         : traceSubjectOf(command, result);
     const phases = { queue: 0, agreement: 0, disk: 0, apply: tookMs, response: 0 };
-    this.#log({ phases, tookMs, workMs, remote: '', subject }, this.#clock.monotonicMs());
+    const trace = { phases, tookMs, workMs, remote: '', subject };
+    const nowMs = this.#clock.monotonicMs();
+    // A call's line can stand for an entry's, but not the reverse, since only it names a client.
+    if (!this.#skip('apply', trace, nowMs)) this.#log('entry', trace, nowMs);
+  }
+
+  /** Counts the trace as skipped, and returns true, if a recent line of that kind stands for it. */
+  #skip(kind: LineKind, { tookMs, workMs }: Trace, endMs: number): boolean {
+    const recent = this.#recent(kind, endMs);
+    // A much longer or costlier request probably delayed the last one. Doubling bounds these lines.
+    if (recent === undefined || tookMs >= 2 * recent.tookMs || workMs >= 2 * recent.workMs)
+      return false;
+    recent.skipped++;
+    return true;
+  }
+
+  #recent(kind: LineKind, endMs: number): Logged | undefined {
+    const last = this.#logged.get(kind);
+    return last !== undefined && endMs - last.atMs < TRACE_INTERVAL_MS ? last : undefined;
   }
 
   /** Returns false if the line was skipped. */
-  #log({ phases, tookMs, workMs, remote, subject }: Trace, endMs: number): boolean {
-    const longest = PHASES.reduce((a, b) => (phases[b] > phases[a] ? b : a));
-    const last = this.#logged.get(longest);
-    const recent = last !== undefined && endMs - last.atMs < TRACE_INTERVAL_MS ? last : undefined;
-    // A much longer or costlier request probably delayed the last one. Doubling bounds these lines.
-    if (recent !== undefined && tookMs < 2 * recent.tookMs && workMs < 2 * recent.workMs) {
-      recent.skipped++;
-      return false;
-    }
-    this.#logged.set(longest, {
+  #log(kind: LineKind, trace: Trace, endMs: number): boolean {
+    if (this.#skip(kind, trace, endMs)) return false;
+    const { phases, tookMs, workMs, remote, subject } = trace;
+    const [last, recent] = [this.#logged.get(kind), this.#recent(kind, endMs)];
+    this.#logged.set(kind, {
       atMs: endMs,
       tookMs: Math.max(tookMs, recent?.tookMs ?? 0),
       workMs: Math.max(workMs, recent?.workMs ?? TRACED_WORK_MS_MIN),
@@ -107,7 +125,7 @@ export class RequestTraces {
       end: new Date(wallMs).toISOString(),
       steps,
       step_count: steps.length,
-      longest,
+      longest: longestOf(phases),
       remote,
       skipped: last?.skipped ?? 0,
       work_ms: Math.round(workMs),
@@ -136,6 +154,10 @@ export class RequestTraces {
 
 function fieldsText(fields: readonly (readonly [name: string, value: unknown])[]): string {
   return `{${fields.map(([name, value]) => `${name}:${value}; `).join('')}}`;
+}
+
+function longestOf(phases: Trace['phases']): Phase {
+  return PHASES.reduce((a, b) => (phases[b] > phases[a] ? b : a));
 }
 
 function durationText(ms: number): string {

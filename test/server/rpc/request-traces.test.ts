@@ -80,7 +80,35 @@ it('traces a slow entry unless its call has a line', () => {
   ]);
 });
 
+it('logs a call with its client, even after the line of an entry', () => {
+  const { lines, trace, traces } = setUp();
+  const apply = { tookMs: 300, workMs: 300, entryCount: 2 };
+  traces.traceApply(apply);
+  traces.traceApply(apply);
+  trace({ applyMs: 1 }, 310, 300);
+  expect(lines).toMatchObject([{ operation: 'apply' }, { operation: 'put' }]);
+});
+
+it("logs no entry that a call's line already explains", () => {
+  const { lines, trace, traces } = setUp();
+  trace({ applyMs: 1 }, 310, 300);
+  traces.traceApply({ tookMs: 300, workMs: 300, entryCount: 2 });
+  expect(lines).toMatchObject([{ operation: 'put' }]);
+});
+
 it('counts as the work of an entry only its own steps', () => {
+  expect(linesOfSteps({})).toMatchObject([{ work_ms: 40 }, { work_ms: 40 }]);
+});
+
+it('leaves an entry to its call while the response is still being read', () => {
+  const waiting = { addWork: () => undefined, settled: false };
+  expect(
+    linesOfSteps({ response: {} }, (entry) => (entry.index === 1 ? waiting : undefined)),
+  ).toMatchObject([{ remote: '' }]);
+});
+
+/** Applies two entries in steps, with a second of other work between the steps. */
+function linesOfSteps(applied: object, ofEntry = (_entry): object | undefined => undefined) {
   const { clock, entries, lines, traces } = setUp();
   const ignore = () => undefined;
   const slow = new SlowRequests(10, SILENT_LOGGER, { inc: ignore });
@@ -92,10 +120,10 @@ it('counts as the work of an entry only its own steps', () => {
   };
   const applier = new EntryApplier(
     {
-      applier: { access: {}, begin: () => ({ step, applied: {} }) },
+      applier: { access: {}, begin: () => ({ step, applied }) },
       backend: { put: ignore, commit: ignore },
-      proposals: { ofEntry: ignore, pendingCount: 0 },
-      events: { commandOf: ignore },
+      proposals: { ofEntry, pendingCount: 0 },
+      events: { commandOf: ignore, onResponseDue: ignore },
       clock,
     },
     { index: 0, term: 1 },
@@ -116,5 +144,5 @@ it('counts as the work of an entry only its own steps', () => {
     clock.nowMs += 1000;
     turn();
   }
-  expect(lines).toMatchObject([{ work_ms: 40 }, { work_ms: 40 }]);
-});
+  return lines;
+}
