@@ -6,7 +6,10 @@ import type { EtcdSetting } from './gen/etcd-flags.ts';
 export interface OptionFlag {
   readonly field: keyof ResolvedSpec['options'];
   readonly flag: EtcdSetting;
-  /** What the flag takes. The field has a quantity for bytes, and a duration for milliseconds. */
+  /**
+   * What the flag takes. The field has a quantity for bytes, and a duration for milliseconds.
+   * A flag that takes a duration with its unit, as most do, needs `text`.
+   */
   readonly unit: 'bytes' | 'milliseconds' | 'number' | 'text';
   /** Only for a flag that no release has accepted in extraArgs. Otherwise extraArgs wins. */
   readonly isRefusedAsArgument?: true;
