@@ -32,6 +32,8 @@ export default {
   description: 'The manual of etcd-ts and its Kubernetes operator',
   base: site.base,
   outDir: site.outDir,
+  // The theme scrolls only fenced code, so an indented block would widen the page of a phone.
+  head: [['style', {}, '.vp-doc pre { overflow-x: auto }']],
   ignoreDeadLinks: 'localhostLinks',
   markdown: { html: false, attrs: { disable: true }, anchor: { slugify }, config: keepBraces },
   themeConfig: {

@@ -12,7 +12,7 @@ export interface Block {
 }
 
 /** Output, diagrams, and programs, which the suites `package` and `testing` run. */
-const OTHER_LANGUAGES = ['text', 'mermaid', 'ts', 'js'];
+const OTHER_LANGUAGES = ['text', 'ts', 'js'];
 const BLOCK = /^( *)```(\w*).*\n([\s\S]*?)^ *```|(?<=\n\n)((?: {4}(?! *```).*\n)+)/gm;
 
 export function read(path: string): string {

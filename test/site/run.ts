@@ -18,6 +18,7 @@ const SEARCHES = {
   NOSPACE: /\/(full-disks|operator\/capacity)\.html/,
   drain: /\/operator\/(node-maintenance\.html|troubleshooting\.html#a-drain)/,
   restore: /\/restore\.html/,
+  scale: /\/scale\.html/,
 };
 
 const fileOf = (path: string) =>
@@ -40,8 +41,9 @@ const home = `http://127.0.0.1:${server.address().port}${BASE}`;
 const executablePath = process.env['CHROMIUM_BIN'] ?? '/usr/bin/chromium';
 const browser = await chromium.launch({ executablePath });
 
+const pages = readdirSync(SITE, { recursive: true }).filter((name) => name.endsWith('.html'));
+
 function checkLinks() {
-  const pages = readdirSync(SITE, { recursive: true }).filter((name) => name.endsWith('.html'));
   const links = pages.flatMap((page) =>
     [...readFileSync(join(SITE, page), 'utf8').matchAll(/<(?:a|img) [^>]*?(?:href|src)="([^"]+)"/g)]
       .map(([, link]) => ({ page, url: new URL(link, home + page) }))
@@ -63,12 +65,19 @@ function checkLinks() {
 
 async function useAt(width: number, tally) {
   const page = await browser.newPage({ viewport: { width, height: 800 } });
-  await tally.run(`the sidebar leads to a page that fits ${width} px`, async () => {
+  await tally.run(`the sidebar leads to a page at ${width} px`, async () => {
     await page.goto(home, { waitUntil: 'networkidle' });
     if (width < 960) await page.getByRole('button', { name: 'Menu' }).click();
     await page.locator('.VPSidebar').getByRole('link', { name: 'full disks' }).click();
     await page.getByRole('heading', { level: 1, name: 'Full disks' }).waitFor();
-    assert.ok((await page.evaluate('document.documentElement.scrollWidth')) <= width);
+  });
+  await tally.run(`every page fits ${width} px`, async () => {
+    const wide = [];
+    for (const name of pages) {
+      await page.goto(home + name);
+      if ((await page.evaluate('document.documentElement.scrollWidth')) > width) wide.push(name);
+    }
+    assert.deepEqual(wide, []);
   });
   for (const [word, expected] of Object.entries(SEARCHES)) {
     await tally.run(`a search for ${word} at ${width} px`, async () => {
