@@ -1,5 +1,5 @@
-// Compares this build with the previous release and Go etcd under the same faults, and prints the
-// table of README.md. A failure means that a protection makes things worse.
+// Compares this build with the previous release and Go etcd under the same faults, and prints a
+// table. A failure means that a protection makes things worse.
 
 import { printLine } from '../../lib/process/output.ts';
 import { expect } from '../support/failure.ts';
