@@ -8,6 +8,7 @@ export const MEASURED_PAGES: readonly string[] = [
   'docs/evidence.md',
   'docs/large-stores.md',
   'docs/operator/fleet.md',
+  'docs/sizing.md',
 ];
 
 const STATED = /measured\s+on\s+etcd-ts\s+(\d+\.\d+\.\d+)/gi;
