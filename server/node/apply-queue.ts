@@ -175,7 +175,7 @@ export class ApplyQueue {
     const tookMs = clock.monotonicMs() - this.#begunMs;
     metrics.applySeconds.observe(tookMs / 1000);
     const outcome = this.#entries.takeLastOutcome();
-    if (tookMs > slow.warningMs) slow.applied([entry], outcome, tookMs, this.#entries.steps);
+    if (tookMs > slow.warningMs) slow.applied([entry], outcome, tookMs, this.#entries.stepsMs);
     const done = this.#onStepsDone;
     this.#onStepsDone = undefined;
     done?.();

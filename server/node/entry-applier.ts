@@ -16,7 +16,6 @@ import type { ApplyOutcome } from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import { APPLY_BYTES_MAX, APPLY_ENTRIES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './proposals.ts';
-import type { ApplyWork } from './slow-requests.ts';
 
 /** Callbacks into the rest of the node. */
 export interface EntryEvents {
@@ -51,8 +50,8 @@ const TERM_KEY = utf8Bytes('term');
 export class EntryApplier {
   /** When the current batch of entries began to be applied. */
   batchMs = 0;
-  /** Of the last entry that was applied in steps. */
-  steps: ApplyWork = { workMs: 0, isResponseDue: false };
+  /** The time of the steps of the last entry that had any, without the turns between them. */
+  stepsMs = 0;
   readonly #applier: Applier;
   readonly #backend: Backend;
   readonly #proposals: Proposals;
@@ -148,7 +147,7 @@ export class EntryApplier {
       const startMs = this.#nowMs();
       const isDone = job.step();
       const tookMs = this.#nowMs() - startMs;
-      this.steps.workMs += tookMs;
+      this.stepsMs += tookMs;
       proposal?.addWork(tookMs);
       if (!isDone) return false;
     } catch (cause) {
@@ -158,7 +157,6 @@ export class EntryApplier {
     const { outcome, response } = job.applied;
     this.#lastOutcome = outcome;
     if (proposal !== undefined && !proposal.settled) {
-      this.steps.isResponseDue = response !== undefined;
       if (response === undefined) this.#settle(proposal, outcome);
       else
         this.#events.onResponseDue(response, proposal, (result) => this.#settle(proposal, result));
@@ -249,7 +247,7 @@ export class EntryApplier {
     const job = this.#applier.begin(command, needsResponse, identity);
     if (job !== undefined) {
       this.#begun = { job, entry, proposal };
-      this.steps = { workMs: 0, isResponseDue: false };
+      this.stepsMs = 0;
       return false;
     }
     // A put is too short to be worth timing.

@@ -32,15 +32,10 @@ import type {
 } from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 
-export interface ApplyWork {
-  /** Without the turns of others between the steps of an entry. */
-  workMs: number;
-  /** A call of this member still waits for the entry's large response. */
-  isResponseDue: boolean;
-}
-
-export interface SlowApply extends Readonly<ApplyWork> {
+export interface SlowApply {
   readonly tookMs: number;
+  /** Without the turns of others between the steps of an entry. */
+  readonly workMs: number;
   readonly entryCount: number;
   /** These are known only for a single entry. */
   readonly index: number | undefined;
@@ -70,15 +65,15 @@ export class SlowRequests {
     entries: readonly Entry[],
     lastOutcome: ApplyOutcome | undefined,
     tookMs: number,
-    work: ApplyWork = { workMs: tookMs, isResponseDue: false },
+    workMs: number = tookMs,
   ): void {
     const outcome = entries.length === 1 ? lastOutcome : undefined;
     const response = outcome === undefined || isEtcdError(outcome) ? '' : answerText(outcome);
     this.#warn(tookMs, '', entriesText(entries), response, outcome, entries.length);
     const only = entries.length === 1 ? entries[0] : undefined;
     this.onApplied?.({
-      ...work,
       tookMs,
+      workMs,
       entryCount: entries.length,
       index: only?.index,
       command: only && hasCommand(only) ? decodeCommand(only.data) : undefined,

@@ -68,9 +68,8 @@ export class RequestTraces {
   }
 
   /** Covers the entries without a traced call here: expiries, and those of other members. */
-  traceApply(apply: SlowApply): void {
-    const { tookMs, workMs, entryCount, index, command, result } = apply;
-    if (tookMs <= this.thresholdMs || index === this.#loggedIndex || apply.isResponseDue) return;
+  traceApply({ tookMs, workMs, entryCount, index, command, result }: SlowApply): void {
+    if (tookMs <= this.thresholdMs || index === this.#loggedIndex) return;
     const subject = (): CallSubject =>
       command === undefined
         ? { operation: 'apply', detail: { entries: entryCount } }

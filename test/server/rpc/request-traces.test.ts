@@ -97,18 +97,6 @@ it("logs no entry that a call's line already explains", () => {
 });
 
 it('counts as the work of an entry only its own steps', () => {
-  expect(linesOfSteps({})).toMatchObject([{ work_ms: 40 }, { work_ms: 40 }]);
-});
-
-it('leaves an entry to its call while the response is still being read', () => {
-  const waiting = { addWork: () => undefined, settled: false };
-  expect(
-    linesOfSteps({ response: {} }, (entry) => (entry.index === 1 ? waiting : undefined)),
-  ).toMatchObject([{ remote: '' }]);
-});
-
-/** Applies two entries in steps, with a second of other work between the steps. */
-function linesOfSteps(applied: object, ofEntry = (_entry): object | undefined => undefined) {
   const { clock, entries, lines, traces } = setUp();
   const ignore = () => undefined;
   const slow = new SlowRequests(10, SILENT_LOGGER, { inc: ignore });
@@ -120,10 +108,10 @@ function linesOfSteps(applied: object, ofEntry = (_entry): object | undefined =>
   };
   const applier = new EntryApplier(
     {
-      applier: { access: {}, begin: () => ({ step, applied }) },
+      applier: { access: {}, begin: () => ({ step, applied: {} }) },
       backend: { put: ignore, commit: ignore },
-      proposals: { ofEntry, pendingCount: 0 },
-      events: { commandOf: ignore, onResponseDue: ignore },
+      proposals: { ofEntry: ignore, pendingCount: 0 },
+      events: { commandOf: ignore },
       clock,
     },
     { index: 0, term: 1 },
@@ -144,5 +132,5 @@ function linesOfSteps(applied: object, ofEntry = (_entry): object | undefined =>
     clock.nowMs += 1000;
     turn();
   }
-  return lines;
-}
+  expect(lines).toMatchObject([{ work_ms: 40 }, { work_ms: 40 }]);
+});
