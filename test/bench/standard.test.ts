@@ -53,16 +53,26 @@ function medians(row: string, figure: string) {
   return [OURS, NEWEST_ETCD].map((system) => figureOf(samples[system].figures[figure]).median);
 }
 
-function ratio(row: string, figure = 'rate') {
+function ratio(row: string, figure = 'rate', digits = 1) {
   const [ours, theirs] = medians(row, figure);
-  return (ours / theirs).toFixed(1);
+  return (ours / theirs).toFixed(digits);
 }
 
 it("the figures in the READMEs' sentences are the published ones", () => {
   const chinese = readFileSync(join(ROOT, 'README.zh-CN.md'), 'utf8');
-  for (const row of ['tool-put-split', 'tool-get-split']) {
-    expect(readme).toContain(`${ratio(row)} times the puts and gets`);
-    expect(chinese).toContain(`吞吐量是 etcd 的 ${ratio(row)} 倍`);
+  expect(readme).toContain(`one member ${ratio('tool-put-split')} times`);
+  expect(chinese).toContain(`单个成员是 ${ratio('tool-put-split')} 倍`);
+  const ranges = [
+    [ratio('tool-put-large'), ratio('tool-put-features')],
+    [ratio('nodes-5000', 'peak: anonymous memory, MB'), ratio('everyday', 'anonymous MB')],
+    [
+      ratio('nodes-1000', 'compaction: p99 of writes, ms', 2),
+      ratio('kubernetes', 'compaction: p99 ms', 2),
+    ],
+  ];
+  for (const range of ranges) {
+    expect(readme).toContain(range.join(' to '));
+    expect(chinese).toContain(range.join(' 到 '));
   }
   expect(readme).toContain(`${ratio('tool-list-scattered')} of etcd's rate`);
   expect(chinese).toContain(`速度是 etcd 的 ${ratio('tool-list-scattered')} 倍`);
