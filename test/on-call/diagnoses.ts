@@ -149,7 +149,7 @@ export const DIAGNOSES = {
       const go = join(dirname(await debianEtcd()), '../lib/go-1.24');
       const env = { PATH: `${go}/bin:${process.env['PATH']}`, GOROOT: go };
       const [cpu, heap] = await follow('go tool pprof', member.endpoint, '', env);
-      assert.match(cpu.stdout, /Type: cpu.*\d%\s+onData/s, cpu.stderr);
+      assert.match(cpu.stdout, /Type: cpu.*\d%\s+#rangeInSlices/s, cpu.stdout + cpu.stderr);
       assert.match(heap.stdout, /Type: inuse_space.*flat%/s, heap.stderr);
     }),
   phases: () =>
