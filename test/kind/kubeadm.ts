@@ -42,7 +42,8 @@ export async function runSwap(tally: Tally): Promise<void> {
   await withCluster(tally, create, async (objects) => {
     const go = await versions();
     const minor = go.etcdcluster.replace(/\.0$/, '');
-    const follow = (words: string) => shIn(NODE, printed(words).replaceAll('3.5', minor));
+    // The kubelet chooses at random between a new manifest and another wait of 34 s.
+    const follow = (words: string) => shIn(NODE, printed(words).replaceAll('3.5', minor), 10);
     await objects.addAndVerify('1-before');
     await sh(`docker cp dist/etcd-ts.tar ${NODE}:/etc/kubernetes/
       docker cp manifests/kubeadm/patches ${NODE}:/etc/kubernetes/`);
