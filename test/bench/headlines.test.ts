@@ -33,7 +33,9 @@ it('puts Kubernetes first, names the build of each table, and omits what was not
     '## At full load',
     'Commit old on two cores, beside etcd 3.7.1.',
   ]);
-  expect(text).toContain('| writes before the Pods: p50 | 4 ms | 8 ms | 0.50 |');
+  expect(text).toContain(
+    '| median write latency, before the Pods are created | 4 ms | 8 ms | 0.50 |',
+  );
   expect(text).not.toContain('memory');
 });
 

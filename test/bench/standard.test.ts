@@ -62,13 +62,17 @@ it("the figures in the READMEs' sentences are the published ones", () => {
   const chinese = readFileSync(join(ROOT, 'README.zh-CN.md'), 'utf8');
   expect(readme).toContain(`one member ${ratio('tool-put-split')} times`);
   expect(chinese).toContain(`单个成员是 ${ratio('tool-put-split')} 倍`);
+  expect(readme).toContain(`up to ${ratio('everyday', 'anonymous MB')} times`);
+  expect(chinese).toContain(`最多是 etcd 的 ${ratio('everyday', 'anonymous MB')} 倍`);
+  const compaction = 'compaction: p99 of writes, ms';
   const ranges = [
     [ratio('tool-put-large'), ratio('tool-put-features')],
-    [ratio('nodes-5000', 'peak: anonymous memory, MB'), ratio('everyday', 'anonymous MB')],
-    [
-      ratio('nodes-1000', 'compaction: p99 of writes, ms', 2),
-      ratio('kubernetes', 'compaction: p99 ms', 2),
-    ],
+    ...['peak: p50 of writes, ms', 'peak: processor time, ms/s'].map((figure) => [
+      ratio('nodes-1000', figure, 2),
+      ratio('nodes-100', figure, 2),
+    ]),
+    [ratio('nodes-1000', compaction, 2), ratio('kubernetes', 'compaction: p99 ms', 2)],
+    [ratio('nodes-5000', compaction, 2), ratio('nodes-3000', compaction, 2)],
   ];
   for (const range of ranges) {
     expect(readme).toContain(range.join(' to '));
