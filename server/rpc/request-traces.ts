@@ -78,17 +78,8 @@ export class RequestTraces {
     const trace = { phases, tookMs, workMs, remote: '', subject };
     const nowMs = this.#clock.monotonicMs();
     // A call's line can stand for an entry's, but not the reverse, since only it names a client.
-    if (!this.#skip('apply', trace, nowMs)) this.#log('entry', trace, nowMs);
-  }
-
-  /** Counts the trace as skipped, and returns true, if a recent line of that kind stands for it. */
-  #skip(kind: LineKind, { tookMs, workMs }: Trace, endMs: number): boolean {
-    const recent = this.#recent(kind, endMs);
-    // A much longer or costlier request probably delayed the last one. Doubling bounds these lines.
-    if (recent === undefined || tookMs >= 2 * recent.tookMs || workMs >= 2 * recent.workMs)
-      return false;
-    recent.skipped++;
-    return true;
+    // Its `skipped` leaves the entry out, or a write would count there both as entry and as call.
+    if (!standsFor(this.#recent('apply', nowMs), trace)) this.#log('entry', trace, nowMs);
   }
 
   #recent(kind: LineKind, endMs: number): Logged | undefined {
@@ -98,9 +89,12 @@ export class RequestTraces {
 
   /** Returns false if the line was skipped. */
   #log(kind: LineKind, trace: Trace, endMs: number): boolean {
-    if (this.#skip(kind, trace, endMs)) return false;
-    const { phases, tookMs, workMs, remote, subject } = trace;
     const [last, recent] = [this.#logged.get(kind), this.#recent(kind, endMs)];
+    if (recent !== undefined && standsFor(recent, trace)) {
+      recent.skipped++;
+      return false;
+    }
+    const { phases, tookMs, workMs, remote, subject } = trace;
     this.#logged.set(kind, {
       atMs: endMs,
       tookMs: Math.max(tookMs, recent?.tookMs ?? 0),
@@ -149,6 +143,11 @@ export class RequestTraces {
       response: endMs - appliedMs,
     };
   }
+}
+
+/** A much longer or costlier request probably delayed the line's. Doubling bounds such lines. */
+function standsFor(line: Logged | undefined, { tookMs, workMs }: Trace): boolean {
+  return line !== undefined && tookMs < 2 * line.tookMs && workMs < 2 * line.workMs;
 }
 
 function fieldsText(fields: readonly (readonly [name: string, value: unknown])[]): string {

@@ -96,6 +96,16 @@ it("logs no entry that a call's line already explains", () => {
   expect(lines).toMatchObject([{ operation: 'put' }]);
 });
 
+it("counts a skipped write once in a call's line, and not its entry too", () => {
+  const { clock, lines, trace, traces } = setUp();
+  trace({ applyMs: 1 }, 310, 300);
+  clock.nowMs = 600;
+  traces.traceApply({ tookMs: 300, workMs: 300, index: 8, entryCount: 1 });
+  trace({ applyMs: 1, entryIndex: 8 }, 610, 300);
+  trace({ applyMs: 1 }, 2000, 300);
+  expect(lines).toMatchObject([{ skipped: 0 }, { skipped: 1 }]);
+});
+
 it('counts as the work of an entry only its own steps', () => {
   const { clock, entries, lines, traces } = setUp();
   const ignore = () => undefined;
