@@ -60,7 +60,8 @@ export const UNDER_KUBERNETES: HeadlineTable = {
   ],
 };
 
-function ofNodes(nodes: number): Headline[] {
+/** `members` is for a table whose sizes differ in that. */
+function ofNodes(nodes: number, members = ''): Headline[] {
   const rows = [
     ['processor time at the peak', 'peak: processor time, ms/s', 'ms/s'],
     ['p50 of writes at the peak', 'peak: p50 of writes, ms', 'ms'],
@@ -70,7 +71,7 @@ function ofNodes(nodes: number): Headline[] {
     ['duration of that list', 'full list: duration of the task, s', 's'],
     ['anonymous memory at the peak', 'peak: anonymous memory, MB', 'MB'],
   ] as const;
-  const size = `${nodes.toLocaleString('en')} nodes`;
+  const size = `${nodes.toLocaleString('en')} nodes${members && `, ${members}`}`;
   return rows.map(([work, figure, unit]) =>
     headline(`${size}: ${work}`, `nodes-${nodes}`, figure, unit),
   );
@@ -78,7 +79,16 @@ function ofNodes(nodes: number): Headline[] {
 
 const CLUSTER_LOAD: HeadlineTable = {
   title: 'The load of a large cluster',
-  headlines: [1000, 3000, 5000].flatMap(ofNodes),
+  headlines: [
+    ...ofNodes(1000, '3 members'),
+    ...ofNodes(3000, '1 member'),
+    ...ofNodes(5000, '1 member'),
+  ],
+};
+
+const SMALL_CLUSTER_LOAD: HeadlineTable = {
+  title: 'The load of a small cluster',
+  headlines: ofNodes(100),
 };
 
 export const EVERYDAY: HeadlineTable = {
@@ -108,6 +118,7 @@ const SINGLE_LOADS: HeadlineTable = {
 
 export const HEADLINE_TABLES: readonly HeadlineTable[] = [
   CLUSTER_LOAD,
+  SMALL_CLUSTER_LOAD,
   UNDER_KUBERNETES,
   EVERYDAY,
   SINGLE_LOADS,

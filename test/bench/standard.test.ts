@@ -73,6 +73,11 @@ it("the figures in the READMEs' sentences are the published ones", () => {
     ]),
     [ratio('nodes-1000', compaction, 2), ratio('kubernetes', 'compaction: p99 ms', 2)],
     [ratio('nodes-5000', compaction, 2), ratio('nodes-3000', compaction, 2)],
+    ['nodes-100', 'nodes-1000'].map((row) => ratio(row, 'peak: p99 of writes, ms', 2)),
+    [
+      ratio('nodes-1000', 'at rest afterwards: p99 of writes, ms'),
+      ratio('nodes-100', 'at rest: p99 of writes, ms'),
+    ],
   ];
   for (const range of ranges) {
     expect(readme).toContain(range.join(' to '));
