@@ -39,10 +39,6 @@ export interface Container {
   readonly livenessProbe: Probe;
   readonly securityContext: PassedOn;
   readonly terminationMessagePolicy?: 'FallbackToLogsOnError';
-  readonly resizePolicy?: readonly {
-    readonly resourceName: string;
-    readonly restartPolicy: string;
-  }[];
 }
 
 export interface PodSpec {

@@ -11,8 +11,7 @@ export function forcedPod({ metadata, spec, ...pod }: Pod): Pod {
     [ANNOTATION_IMAGE]: __,
     ...annotations
   } = metadata.annotations ?? {};
-  // Kubernetes refuses a policy that restarts a container in a Pod that never restarts.
-  const [{ resizePolicy: ___, ...etcd }] = spec.containers;
+  const [etcd] = spec.containers;
   return {
     ...pod,
     // Without the hash and image annotations, since this is not the member's desired Pod.

@@ -52,12 +52,6 @@ const GIVEN = [
   'hostAliases',
 ] as const;
 
-/**
- * A member reads its memory limit once, so it has to restart when that is changed in place. This is
- * not in the fingerprint, so it rolls no Pod. Kubernetes drops it while it cannot resize Pods.
- */
-const RESIZE_POLICY = [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }] as const;
-
 export interface PodRequest {
   readonly place: MemberPlace;
   readonly role: MemberRole;
@@ -111,7 +105,7 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
     },
     spec: {
       ...spec,
-      containers: [{ ...etcd, ...lastWords, resizePolicy: RESIZE_POLICY }, ...sidecars],
+      containers: [{ ...etcd, ...lastWords }, ...sidecars],
       ...schedulingOf(context, request.outgoing ?? []),
     },
   };

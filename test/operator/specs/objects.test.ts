@@ -13,7 +13,6 @@ import { wantedEncryption } from '../../../operator/api/tls.ts';
 import { validateCluster } from '../../../operator/api/validation.ts';
 import { buildClientService } from '../../../operator/specs/client-service.ts';
 import type { ClusterContext } from '../../../operator/specs/context.ts';
-import { forcedPod } from '../../../operator/specs/forced-pod.ts';
 import { buildHeadlessService } from '../../../operator/specs/headless-service.ts';
 import {
   joiningCluster,
@@ -293,11 +292,9 @@ describe('an upgrade of the operator', () => {
     },
   };
 
-  it('asks for a restart after a resize of memory, unless the Pod never restarts', () => {
-    expect(pod().spec.containers[0].resizePolicy).toEqual([
-      { resourceName: 'memory', restartPolicy: 'RestartContainer' },
-    ]);
-    expect(forcedPod(pod()).spec.containers[0]).not.toHaveProperty('resizePolicy');
+  // The Vertical Pod Autoscaler resizes all Pods of a custom controller at once, without evictions.
+  it('asks for no restart after a resize in place, which would end the quorum', () => {
+    expect(pod().spec.containers[0]).not.toHaveProperty('resizePolicy');
   });
 
   it('leaves the Pods of clusters as they are', () => {
