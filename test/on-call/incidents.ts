@@ -94,7 +94,8 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   transactions: {
     async stage({ load, prefix }) {
-      load.repeat(30, () => load.fill(prefix, 100, 1000));
+      // Several at once, or slow commits would reduce this load to that of the innocent client.
+      load.repeat(80, () => times(4, () => load.fill(prefix, 100, 1000)));
     },
     expected: ({ prefix }) => ({ load: { key: `"${prefix}"\\*` } }),
   },
