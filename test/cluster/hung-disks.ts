@@ -10,7 +10,7 @@ import type { TestMember } from '../support/cluster-member.ts';
 import { debianEtcd } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { delay, retried, withTimeout } from '../support/until.ts';
+import { delay, retried, until, withTimeout } from '../support/until.ts';
 import { holdingLease, inRole, LEASE_SECONDS, renew, underLoad } from './disk-rig.ts';
 
 const LONGER_THAN_LEASE_MS = (LEASE_SECONDS + 2) * 1000;
@@ -68,7 +68,9 @@ async function hangOne(cluster: TestCluster, role, kind, id: bigint): Promise<st
   const tookMs = performance.now() - startMs;
   await hung.whenLogged('the disk is stalled');
   if (kind === 'pool') await expectRefusals(cluster, hung);
-  await delay(startMs + LONGER_THAN_LEASE_MS - performance.now());
+  // The watchdog logs first, and disconnects next.
+  else await until('the disconnection of clients', () => socket.closed, 2000);
+  await delay(Math.max(0, startMs + LONGER_THAN_LEASE_MS - performance.now()));
   assert.equal(socket.closed, kind === 'write', 'only a blocked member disconnects its clients');
   socket.destroy();
   release();
