@@ -7,16 +7,17 @@ import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
 import type { LeaseCheckpoint } from '../lease/lessor.ts';
-import type { OwnProposer, Proposer } from './api.ts';
+import type { Proposer } from './api.ts';
 import type { LeaseProposals } from './lease-keeper.ts';
 import type { NodeMetrics } from './metrics.ts';
+import type { Caller } from './proposals.ts';
 
 export interface LeaseProposerDeps {
   readonly auth: AuthStore;
   readonly metrics: NodeMetrics;
 }
 
-type ProposingNode = Proposer & OwnProposer & { readonly isLeader: boolean };
+type ProposingNode = Proposer & { readonly isLeader: boolean; readonly term: number };
 
 export class LeaseProposer implements LeaseProposals {
   readonly #node: ProposingNode;
@@ -28,17 +29,19 @@ export class LeaseProposer implements LeaseProposals {
   }
 
   revoke(id: bigint): void {
+    const caller = this.#untilNextTerm();
     this.#confirmLeadership((isLeader) => {
       // The expiry is retried if this member is still the leader.
       if (!isLeader) return;
       this.#deps.metrics.leasesExpired.inc();
       const request = encodeLeaseRevokeRequest({ id });
       const proposal = this.#node.prepare(PayloadField.leaseRevoke, request, this.#rootIdentity());
-      this.#node.submit(proposal, { onOutcome: () => undefined });
+      this.#node.submit(proposal, { caller, onOutcome: () => undefined });
     });
   }
 
   checkpoint(checkpoints: readonly LeaseCheckpoint[], done: (isApplied: boolean) => void): void {
+    const caller = this.#untilNextTerm();
     this.#confirmLeadership((isLeader) => {
       if (!isLeader) {
         done(false);
@@ -49,9 +52,10 @@ export class LeaseProposer implements LeaseProposals {
         remainingTtl,
       }));
       const request = encodeLeaseCheckpointRequest({ checkpoints: all });
-      this.#node.proposeOwn(PayloadField.leaseCheckpoint, request, (outcome) =>
-        done(!(outcome instanceof EtcdError)),
-      );
+      this.#node.submit(this.#node.prepare(PayloadField.leaseCheckpoint, request), {
+        caller,
+        onOutcome: (outcome) => done(!(outcome instanceof EtcdError)),
+      });
     });
   }
 
@@ -64,6 +68,20 @@ export class LeaseProposer implements LeaseProposals {
       confirmsLeadership: true,
       onReadable: (error) => done(error === undefined && this.#node.isLeader),
     });
+  }
+
+  /**
+   * A caller that ends with this term. During a handover, proposals wait for the successor, which
+   * counts leases down anew and so must not get these. etcd drops all proposals in a handover.
+   */
+  #untilNextTerm(): Caller {
+    const node = this.#node;
+    const { term } = node;
+    return {
+      get finished(): boolean {
+        return node.term !== term;
+      },
+    };
   }
 
   /**

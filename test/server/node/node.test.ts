@@ -465,6 +465,35 @@ describe('leases', () => {
   });
 });
 
+describe('a leader that hands over', () => {
+  it.each([
+    ['an expiry', 10, 10_000],
+    ['a checkpoint', 900, 300_000],
+  ])('does not forward %s to its successor, which renews the lease', (_, ttl, dueMs) => {
+    const world = new NodeWorld({ voters: [1n, 2n], checkpoints: true }).start();
+    const lead = (ms: number) => {
+      for (let passedMs = 0; passedMs < ms; passedMs += 100) {
+        world.time.advance(100);
+        acknowledge(world);
+      }
+    };
+    world.time.advance(2000);
+    elect(world);
+    acknowledge(world);
+    grant(world, ttl);
+    acknowledge(world);
+    lead(dueMs - 100);
+    world.raft.transferLeadership(2n);
+    lead(700);
+    expect(world.node.pendingProposals).toBe(1);
+    world.node.step(heartbeat(world.node.term + 1));
+    world.time.advance(100);
+    expect(world.node.leader).toBe(2n);
+    expect(world.sent.filter(({ type }) => type === MessageType.prop)).toEqual([]);
+    expect(world.node.pendingProposals).toBe(0);
+  });
+});
+
 describe('the time that long leases have left', () => {
   const options = { checkpoints: true, node: { persistLeaseCheckpoints: () => true } };
   const lookAt = (world: NodeWorld): number | undefined =>
