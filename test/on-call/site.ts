@@ -38,7 +38,9 @@ const APPS = ['billing', 'catalog', 'checkout', 'mail', 'search', 'shipping'];
 
 export function withSite<T>(setting: Setting, use: (site: Site) => Promise<T>): Promise<T> {
   const size = setting === 'learner' || setting === 'proxy' ? 2 : 3;
-  const options = { size, hasFaultyDisk: true, args: ['--election-timeout=3000'] };
+  // At the default cost, a busy machine fits so few logins into a count that those of `top` lead.
+  const args = ['--election-timeout=3000', '--bcrypt-cost=8'];
+  const options = { size, hasFaultyDisk: true, args };
   return TestCluster.run(options, async (cluster) => {
     const [asked, serving, third] = await cluster.leaderFirst();
     const site = { cluster, asked, serving, reading: serving };
