@@ -33,10 +33,14 @@ export class LeaseProposer implements LeaseProposals {
     this.#confirmLeadership((isLeader) => {
       // The expiry is retried if this member is still the leader.
       if (!isLeader) return;
-      this.#deps.metrics.leasesExpired.inc();
       const request = encodeLeaseRevokeRequest({ id });
       const proposal = this.#node.prepare(PayloadField.leaseRevoke, request, this.#rootIdentity());
-      this.#node.submit(proposal, { caller, onOutcome: () => undefined });
+      this.#node.submit(proposal, {
+        caller,
+        onOutcome: (outcome) => {
+          if (!(outcome instanceof EtcdError)) this.#deps.metrics.leasesExpired.inc();
+        },
+      });
     });
   }
 

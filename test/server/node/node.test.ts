@@ -491,6 +491,7 @@ describe('a leader that hands over', () => {
     expect(world.node.leader).toBe(2n);
     expect(world.sent.filter(({ type }) => type === MessageType.prop)).toEqual([]);
     expect(world.node.pendingProposals).toBe(0);
+    expect(world.registry.print()).toContain('etcd_debugging_server_lease_expired_total 0');
   });
 });
 
