@@ -57,6 +57,7 @@ async function hangOne(cluster: TestCluster, role, kind, id: bigint): Promise<st
   socket.write('GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n');
   await once(socket, 'data');
   const startMs = performance.now();
+  const hungAt = new Date();
   const release = hung.disk.hang(kind);
   void burst(hung);
   await retried('service by the others', async () => {
@@ -66,7 +67,7 @@ async function hangOne(cluster: TestCluster, role, kind, id: bigint): Promise<st
     await renew(other, id, 500);
   });
   const tookMs = performance.now() - startMs;
-  await hung.whenLogged('the disk is stalled');
+  await until('a line about the stall', () => hasLoggedStall(hung, hungAt), 30_000);
   if (kind === 'pool') await expectRefusals(cluster, hung);
   // The watchdog logs first, and disconnects next.
   else await until('the disconnection of clients', () => socket.closed, 2000);
@@ -76,6 +77,12 @@ async function hangOne(cluster: TestCluster, role, kind, id: bigint): Promise<st
   release();
   await hung.whenProbed('/readyz', 200);
   return `${role}: service after ${tookMs.toFixed(0)} ms`;
+}
+
+/** A member can hang as the leader and again as a follower, so earlier lines do not count. */
+function hasLoggedStall({ log }: TestMember, since: Date): boolean {
+  const lines = [...log.matchAll(/"ts":"([^"]+)".*the disk is stalled/g)];
+  return lines.some(([, time]) => new Date(time) >= since);
 }
 
 async function expectRefusals(cluster: TestCluster, hung: TestMember) {
