@@ -52,7 +52,10 @@ const PROCEDURES: Readonly<Record<string, (side: Side) => Promise<number>>> = {
     if (counters === OLD) ageManifest(generation, MANIFEST_BYTES, Date.now());
     return await timed(() => cluster.restart(follower));
   },
-  'an election': async ({ cluster }) => {
+  'an election': async (side) => {
+    const { cluster } = side;
+    // A restarted member that takes over writes which are not yet archived leaves a gap.
+    await whenArchived(side);
     const leader = await cluster.leader();
     await leader.kill();
     const tookMs = await timed(async () => (await cluster.leader()).client.kv.put('mark', ''));
