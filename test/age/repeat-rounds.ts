@@ -1,5 +1,6 @@
 // Repeats the work of the operator's process, against a real API server and real members.
 
+import { KUBE_ACTION_DEADLINE_MS } from '../../operator/controller/limits.ts';
 import { openConnection } from '../../operator/kube/connection.ts';
 import { Rest } from '../../operator/kube/rest.ts';
 import { kubernetesAssets } from '../kubernetes/assets.ts';
@@ -12,7 +13,7 @@ import { stopRunning } from '../kubernetes/processes.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { inLanes } from '../support/suite.ts';
 import type { Tally } from '../support/tally.ts';
-import { until } from '../support/until.ts';
+import { delay, until } from '../support/until.ts';
 import { expectLeak, expectLevel, type Repetition } from './repeat.ts';
 import type { Setting } from './repeat-calls.ts';
 import { measure, PROBE } from './resources.ts';
@@ -77,11 +78,13 @@ export async function repeatOnOperator(tally: Tally, { folder }: Setting): Promi
       remove(kube, await create(kube, kind, name, spec));
     const user = { clusterName: 'main', permissions: [{ prefix: '/a/' }], whenDeleted: 'Delete' };
     await tally.run('operator: rounds', () => expectLevel(repeated(20, round)));
+    // The timer of an action's deadline outlives the action, and these rounds are shorter than that.
+    const settle = () => delay(KUBE_ACTION_DEADLINE_MS);
     await tally.run('operator: users', () =>
-      expectLevel(repeated(1, passing('EtcdUser', user), 10)),
+      expectLevel({ ...repeated(1, passing('EtcdUser', user), 10), settle }),
     );
     await tally.run('operator: clusters', () =>
-      expectLevel(repeated(1, passing('EtcdCluster', SPEC), 5)),
+      expectLevel({ ...repeated(1, passing('EtcdCluster', SPEC), 5), settle }),
     );
     await tally.run('finds a leak in the operator', () =>
       expectLeak(repeated(5, round), 'operator heap'),

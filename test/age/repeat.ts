@@ -16,6 +16,8 @@ export interface Repetition {
   readonly count: number;
   readonly run: (count: number) => Promise<unknown>;
   readonly measure: (planted?: string) => Promise<Held>;
+  /** Waits until the program has released what it holds only for a while. */
+  readonly settle?: () => Promise<unknown>;
 }
 
 export async function expectLevel(repetition: Repetition): Promise<string> {
@@ -51,13 +53,16 @@ export function leaksOf(samples: readonly Held[]): Map<string, number[]> {
 }
 
 async function measureRounds(
-  { count, run, measure }: Repetition,
+  { count, run, measure, settle }: Repetition,
   planted?: string,
 ): Promise<Held[]> {
   await run(count);
   const samples = [await measure(planted)];
-  for (let round = 0; round < WARM_UP_ROUNDS + JUDGED_ROUNDS; round++) {
+  const lastRound = WARM_UP_ROUNDS + JUDGED_ROUNDS;
+  for (let round = 1; round <= lastRound; round++) {
     await run(10 * count);
+    // The total growth is the difference of these two samples.
+    if (round === WARM_UP_ROUNDS || round === lastRound) await settle?.();
     samples.push(await measure(planted));
   }
   return samples;
