@@ -10,7 +10,7 @@ import { type TestMember, TLS_FILES } from '../support/cluster-member.ts';
 import { freePort } from '../support/free-ports.ts';
 import { ROOT, SERVER_BIN } from '../support/paths.ts';
 import type { Tally } from '../support/tally.ts';
-import { until } from '../support/until.ts';
+import { delay, until } from '../support/until.ts';
 import type { Order } from './client-process.ts';
 import { OPERATIONS } from './operations.ts';
 import { expectLeak, expectLevel, type Repetition } from './repeat.ts';
@@ -30,6 +30,8 @@ interface Rig extends Setting {
 }
 
 const CREDENTIALS = { user: 'root', password: 'secret' };
+/** A member drops its references to ended streams every election timeout. This is two of them. */
+const ENDED_STREAMS_MS = 2000;
 /** What is kept for a while by design is kept briefly. */
 const FLAGS = [
   '--unsafe-no-fsync',
@@ -206,6 +208,7 @@ async function withClient(
     await use((order) => ({
       count: order.count,
       measure: rig.measure,
+      settle: () => delay(ENDED_STREAMS_MS),
       run: (count) => {
         if (child.connected) child.send({ ...order, count });
         return answer();
