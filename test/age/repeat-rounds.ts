@@ -78,7 +78,7 @@ export async function repeatOnOperator(tally: Tally, { folder }: Setting): Promi
       remove(kube, await create(kube, kind, name, spec));
     const user = { clusterName: 'main', permissions: [{ prefix: '/a/' }], whenDeleted: 'Delete' };
     await tally.run('operator: rounds', () => expectLevel(repeated(20, round)));
-    // The timer of an action's deadline outlives the action, and these rounds are shorter than that.
+    // The timer of an action's deadline outlives the action and these short rounds.
     const settle = () => delay(KUBE_ACTION_DEADLINE_MS);
     await tally.run('operator: users', () =>
       expectLevel({ ...repeated(1, passing('EtcdUser', user), 10), settle }),
