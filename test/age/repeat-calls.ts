@@ -30,7 +30,7 @@ interface Rig extends Setting {
 }
 
 const CREDENTIALS = { user: 'root', password: 'secret' };
-/** A member drops its references to ended streams every election timeout. This is two of them. */
+/** A member drops its references to ended streams every election timeout. This is twice that. */
 const ENDED_STREAMS_MS = 2000;
 /** What is kept for a while by design is kept briefly. */
 const FLAGS = [

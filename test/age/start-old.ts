@@ -54,7 +54,7 @@ const PROCEDURES: Readonly<Record<string, (side: Side) => Promise<number>>> = {
   },
   'an election': async (side) => {
     const { cluster } = side;
-    // A restarted member that takes over writes which are not yet archived leaves a gap.
+    // A member that restarts with unarchived writes and then leads leaves a gap in the archive.
     await whenArchived(side);
     const leader = await cluster.leader();
     await leader.kill();
