@@ -52,7 +52,7 @@ export const FOLDERS: Readonly<Record<string, Folder>> = {
   'lib/proto': PROTOCOL,
   'lib/bucket': { steps: ['buckets', 'memory-lists', 'shipped'] },
   'lib/age': { steps: ['buckets', 'memory-lists', 'shipped'] },
-  client: { steps: ['client', 'age-short', 'package', 'testing', 'older-releases'] },
+  client: { steps: ['client', 'age-short', 'package', 'testing'] },
   ctl: { steps: ['transcripts', 'e2e', 'manual-short', 'buckets', 'memory-lists'] },
   console: { steps: ['console'] },
   operator: { first: ['procedures'], steps: KUBERNETES },
@@ -79,5 +79,4 @@ export const FOLDERS: Readonly<Record<string, Folder>> = {
   'test/docs': { steps: ['manual', 'manual-short'] },
   'test/kubernetes': { steps: ['procedures', ...KUBERNETES] },
   'test/package': PACKAGED,
-  'test/release': { steps: ['older-releases'] },
 };

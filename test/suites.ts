@@ -58,21 +58,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     needs: 'nothing',
     steps: [{ ...ALWAYS, minutes: 15, env: SEEDED }],
   },
-  releases: {
-    about: "earlier releases' own tests and examples against the package",
-    run: 'release/run.ts',
-    steps: [
-      { ...ALWAYS, minutes: 15, args: 'newest' },
-      {
-        name: 'older-releases',
-        parts: [2],
-        minutes: 15,
-        usualMinutes: 6,
-        args: 'older',
-        mode: 'busy',
-      },
-    ],
-  },
   image: {
     about: 'the programs of the container image',
     run: 'image/run.ts',

@@ -10,12 +10,12 @@ export interface Example {
   readonly printed: readonly string[];
 }
 
-export function recipeExamples(endpoint: string, root: string = ROOT): readonly Example[] {
-  return ['client', 'recipes'].flatMap((name) => examplesOf(name, endpoint, root));
+export function recipeExamples(endpoint: string): readonly Example[] {
+  return ['client', 'recipes'].flatMap((name) => examplesOf(name, endpoint));
 }
 
-function examplesOf(name: string, endpoint: string, root: string): readonly Example[] {
-  const page = readFileSync(join(root, `docs/${name}.md`), 'utf8');
+function examplesOf(name: string, endpoint: string): readonly Example[] {
+  const page = readFileSync(join(ROOT, `docs/${name}.md`), 'utf8');
   const [first, ...others] = page.matchAll(/^#+ ([^\n]+).*?```ts\n(.*?)```/gms);
   if (first?.[2] === undefined || others.length === 0)
     throw new Error(`docs/${name}.md has no examples`);
