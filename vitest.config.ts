@@ -10,7 +10,6 @@ const SLOW = ['test/**/*.slow.test.ts'];
 /** These replace modules or inspect their own process, so each gets a new one. */
 const ISOLATED = [
   'test/lib/process/scheduler.test.ts',
-  'test/release/surface.test.ts',
   'test/server/listen/idle-tls-memory.test.ts',
   'test/server/listen/slow-clients.test.ts',
   'test/server/storage/rocks/flush-watch.test.ts',

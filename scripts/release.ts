@@ -27,7 +27,7 @@ const CURRENT_IN_PAGES = ['etcd-ts:v', 'etcd-ts-'];
 const PAGES = ['README*.md', 'docs/*.md', 'charts/*.md'];
 
 /** These record earlier releases. */
-const HISTORY = [':!CHANGELOG.md', ':!test/fixtures', ':!test/release/released.txt'];
+const HISTORY = [':!CHANGELOG.md', ':!test/fixtures'];
 
 const values = scriptOptions(USAGE, {
   version: { type: 'string' },

@@ -13,14 +13,23 @@ import { ROOT } from '../support/paths.ts';
 
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
+const sources = (...folders: string[]) =>
+  folders
+    .flatMap((folder) =>
+      readdirSync(join(ROOT, folder), { recursive: true }).map((name) => `${folder}/${name}`),
+    )
+    .filter((path) => /\.ts$|^bin/.test(path))
+    .map(read)
+    .join('');
+
 // The metrics of the process come from /proc.
 it.runIf(process.platform === 'linux')('the reference is up to date', async () => {
   for (const [path, text] of await referencePages()) expect(read(path), path).toBe(text);
 });
 
-it('every released metric is on a page', () => {
+it('every metric is on a page', () => {
   const pages = read('docs/reference/metrics.md') + read('docs/operator/metrics.md');
-  const names = read('test/release/released.txt').match(/(?<=^metric )etcd_\w+/gm) ?? [];
+  const names = sources('server', 'operator/cli').match(/(?<='|^ +)etcd_[a-z\d_]+(?=[':])/gm) ?? [];
   expect(names.length).toBeGreaterThan(90);
   expect(names.filter((name) => !pages.includes(`\`${name}\``))).toEqual([]);
 });
@@ -44,15 +53,6 @@ it("decisions.md has the operator's concerns in their order", () => {
   expect(documented).toContain('scale');
   expect(documented).toEqual(CONCERNS.map(({ run }) => run.name));
 });
-
-const sources = (...folders: string[]) =>
-  folders
-    .flatMap((folder) =>
-      readdirSync(join(ROOT, folder), { recursive: true }).map((name) => `${folder}/${name}`),
-    )
-    .filter((path) => /\.ts$|^bin/.test(path))
-    .map(read)
-    .join('');
 
 it('troubleshooting.md quotes messages that exist', () => {
   const code = sources('lib', 'server');
