@@ -6,11 +6,13 @@ import type { DialFailure } from '../client/dial-failure.ts';
 import { readTlsFiles, type TlsOptions } from '../client/tls.ts';
 import type { Credentials } from '../client/token.ts';
 import { messageOf } from '../lib/base/message-of.ts';
+import { shownValue } from '../lib/base/safe-text.ts';
 import type { Invocation } from '../lib/command-line/command.ts';
 import { setFromEnvironment } from '../lib/command-line/environment.ts';
 import { badArgs, Exit, ExitError } from '../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../lib/command-line/flag-set.ts';
 import { logLine } from '../lib/command-line/log-line.ts';
+import { rawVariable } from '../lib/command-line/raw-text.ts';
 import { askSecret } from '../lib/command-line/terminal.ts';
 import { writeError } from '../lib/process/output.ts';
 import { checkAuthorities, checkKeyPair } from '../lib/process/tls-problems.ts';
@@ -87,13 +89,18 @@ export function applyEnvironment(invocation: Invocation): void {
   setFromEnvironment(flags, {
     prefix: 'ETCDCTL',
     names: inherited,
-    environment: process.env,
+    environment: Object.fromEntries(
+      Object.keys(process.env)
+        .filter((name) => name.includes('ETCDCTL_'))
+        .map((name) => [name, rawVariable(name)]),
+    ),
     known: OWN_VARIABLES,
   });
   if (!flags.bool('debug')) return;
   for (const name of inherited) {
     const variable = `ETCDCTL_${name.toUpperCase().replaceAll('-', '_')}`;
-    writeError(`${variable}=${flags.shown(name)}\n`);
+    const value = flags.shown(name);
+    writeError(`${variable}=${value && shownValue(name, value)}\n`);
   }
 }
 

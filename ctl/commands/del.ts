@@ -1,10 +1,12 @@
 // Implements `etcdctl del`. etcd: del_command.go.
+
 import { setTimeout as wait } from 'node:timers/promises';
 import type { DeleteOptions } from '../../client/op.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { writeError } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';
 import { RANGE_PAUSE_MS } from '../limits.ts';
@@ -33,13 +35,14 @@ export const delCommand: Command = {
   use: 'del [options] <key> [range_end]',
   short: 'Deletes a key or the range [key, range_end)',
   group: Group.keys,
+  takesBytes: true,
   flags: FLAGS,
   run,
 };
 
 /** A key and how to delete it. */
 export interface DeleteRequest {
-  readonly key: string;
+  readonly key: Uint8Array;
   readonly options: DeleteOptions;
 }
 
@@ -56,7 +59,7 @@ export async function deleteRequest({
   flags,
   args,
 }: Pick<Invocation, 'flags' | 'args'>): Promise<DeleteRequest> {
-  const [key, rangeEnd] = args;
+  const [key, rangeEnd] = args.map(rawBytes);
   if (key === undefined || args.length > 2) {
     throw badArgs('del command needs one argument as key and an optional argument as range_end');
   }
@@ -72,7 +75,7 @@ export async function deleteRequest({
   return { key, options: { ...range, prevKv } };
 }
 
-async function giveTimeToThink(key: string, rangeEnd: string): Promise<void> {
+async function giveTimeToThink(key: Uint8Array, rangeEnd: Uint8Array): Promise<void> {
   writeError(
     `Warning: Keys between ${quoted(key)} and ${quoted(rangeEnd)} will be deleted. ` +
       'Please interrupt the command within next 2 seconds to cancel. ' +

@@ -25,7 +25,7 @@ const RANGE: Method<RangeRequest, RangeParts> = {
 
 export async function getParts(
   { client, timeout }: Session,
-  key: string,
+  key: Uint8Array,
   options: GetOptions,
   isStreamed: boolean,
 ): Promise<RangeParts> {

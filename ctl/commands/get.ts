@@ -5,6 +5,7 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import type { SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { withSession } from '../global-flags.ts';
 import { getPrinter, valuesPrinter } from '../print/keys.ts';
@@ -78,13 +79,14 @@ export const getCommand: Command = {
   use: 'get [options] <key> [range_end]',
   short: 'Gets a key or a range of keys',
   group: Group.keys,
+  takesBytes: true,
   flags: FLAGS,
   run,
 };
 
 /** A key and how to get it. */
 export interface GetRequest {
-  readonly key: string;
+  readonly key: Uint8Array;
   readonly options: GetOptions;
 }
 
@@ -109,7 +111,7 @@ async function run(invocation: Invocation): Promise<void> {
 
 /** Parses the arguments of a get, also within a transaction. Throws ExitError. */
 export function getRequest({ flags, args }: Pick<Invocation, 'flags' | 'args'>): GetRequest {
-  const [key, rangeEnd] = args;
+  const [key, rangeEnd] = args.map(rawBytes);
   if (key === undefined) {
     throw badArgs('get command needs one argument as key and an optional argument as range_end');
   }

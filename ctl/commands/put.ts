@@ -1,12 +1,12 @@
 // Implements `etcdctl put`. etcd: put_command.go.
 
 import type { PutOptions } from '../../client/op.ts';
-import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { readInput } from '../../lib/command-line/terminal.ts';
 import { withSession } from '../global-flags.ts';
 import { putPrinter } from '../print/keys.ts';
@@ -36,13 +36,14 @@ A value that begins with '-' looks like a flag; write '--' before it:
 
   etcdctl put <key> -- <value>`,
   group: Group.keys,
+  takesBytes: true,
   flags: FLAGS,
   run,
 };
 
 /** A key, its value and how to store it. */
 export interface PutRequest {
-  readonly key: string;
+  readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly options: PutOptions;
 }
@@ -66,9 +67,13 @@ export async function putRequest({
   if (ignoreValue && text !== undefined) {
     throw badArgs("put command needs only 1 argument when 'ignore-value' is set");
   }
+  // etcd stores the first word and drops the others.
+  if (args.length > 2) {
+    throw badArgs(`put command got ${args.length} arguments; write a value with spaces in quotes`);
+  }
   const value = ignoreValue ? new Uint8Array() : await valueBytes(text);
   return {
-    key,
+    key: rawBytes(key),
     value,
     options: {
       lease: leaseOf(flags.text('lease')),
@@ -80,7 +85,7 @@ export async function putRequest({
 }
 
 async function valueBytes(text: string | undefined): Promise<Uint8Array> {
-  if (text !== undefined) return utf8Bytes(text);
+  if (text !== undefined) return rawBytes(text);
   const value = await readInput();
   if (value.length === 0) throw badArgs(NEEDS);
   return value;

@@ -2,12 +2,13 @@
 
 import { ClientError } from '../../client/client-error.ts';
 import { maybeAmount } from '../../lib/base/amount.ts';
-import { equalBytes, utf8Bytes } from '../../lib/base/bytes.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { type Session, withSession } from '../global-flags.ts';
 import { quoted } from '../print/go-text.ts';
 import { limitsPrinter, quotasPrinter, tenantChangePrinter } from '../print/tenants.ts';
@@ -63,12 +64,14 @@ export const quotaCommand: Command = {
       use: 'set <prefix> [options]',
       short: 'Sets the given parts of a quota and keeps the other',
       flags: QUOTA_FLAGS,
+      takesBytes: true,
       run: setQuota,
     },
     {
       use: 'remove <prefix>',
       short: 'Removes a quota',
       flags: [{ name: 'all', kind: 'bool', initial: 'false', usage: 'remove every quota' }],
+      takesBytes: true,
       run: removeQuota,
     },
     {
@@ -106,7 +109,7 @@ async function removeLimits(invocation: Invocation): Promise<void> {
 
 async function setQuota(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('quota set needs one prefix');
-  const prefix = utf8Bytes(invocation.args[0] ?? '');
+  const prefix = rawBytes(invocation.args[0] ?? '');
   const [bytes, keys] = amountsOf(invocation, QUOTA_FLAGS);
   await withTenants(invocation, async ({ client: { tenants }, display, timeout }) => {
     const old = (await tenants.settings(timeout)).quotas.find((quota) =>
@@ -122,7 +125,7 @@ async function removeQuota(invocation: Invocation): Promise<void> {
   const { args, flags } = invocation;
   const isAll = flags.bool('all');
   if (args.length !== (isAll ? 0 : 1)) throw badArgs('quota remove needs one prefix, or --all');
-  const named = utf8Bytes(args[0] ?? '');
+  const named = rawBytes(args[0] ?? '');
   await withTenants(invocation, async ({ client: { tenants }, display, timeout }) => {
     const quotas = (await tenants.settings(timeout)).quotas.filter(
       ({ prefix }) => isAll || equalBytes(prefix, named),

@@ -4,6 +4,7 @@ import type { HotKeysOptions, PrefixSizesOptions, Top } from '../../client/top.t
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
 import { CLUSTER_FLAG } from '../endpoints.ts';
@@ -51,12 +52,14 @@ export const topCommand: Command = {
         { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
         { name: 'sort-by', kind: 'text', initial: 'requests', usage: 'requests, bytes or time' },
       ],
+      takesBytes: true,
       run: keys,
     },
     {
       use: 'prefixes [prefix]',
       short: 'Shows the prefixes whose keys and values take the most space, without history',
       flags: GROUP_FLAGS,
+      takesBytes: true,
       run: prefixes,
     },
     {
@@ -66,6 +69,7 @@ export const topCommand: Command = {
         ...GROUP_FLAGS,
         { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes or revisions' },
       ],
+      takesBytes: true,
       run: history,
     },
     {
@@ -237,7 +241,7 @@ function growthOf(now: UserUsage, before: UserUsage | undefined): UserUsage {
   return growth;
 }
 
-function prefixOf({ args }: Invocation): string {
+function prefixOf({ args }: Invocation): Uint8Array {
   if (args.length > 1) throw badArgs('top command accepts at most one prefix');
-  return args[0] ?? '';
+  return rawBytes(args[0] ?? '');
 }

@@ -12,11 +12,11 @@ import {
   getOp,
   putOp,
 } from '../../client/op.ts';
-import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
 import { type Command, nameOf } from '../../lib/command-line/command.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { FlagError, FlagSet } from '../../lib/command-line/flag-set.ts';
+import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { unquote, words } from '../../lib/command-line/words.ts';
 import type { Compare, RequestOp } from '../../lib/proto/gen/rpc.ts';
 import { quoted } from '../print/go-text.ts';
@@ -42,7 +42,7 @@ export function parseCompare(line: string): Compare {
       return compareMod(key, sign, integerOf(line, value, 10));
     case 'val':
     case 'value':
-      return compareValue(key, sign, utf8Bytes(value));
+      return compareValue(key, sign, rawBytes(value));
     case 'lease':
       return compareLease(key, sign, leaseOf(line, value));
     default:
@@ -87,7 +87,7 @@ function parseFlags(flags: FlagSet, args: readonly string[], line: string): read
 }
 
 const QUOTED = '"(?:[^"\\\\]|\\\\.)*"|`[^`]*`';
-const COMPARE_REST = new RegExp(String.raw`^\s*(${QUOTED})\)\s*(\S+)\s+(${QUOTED})`);
+const COMPARE_REST = new RegExp(String.raw`^\s*(${QUOTED})\)\s*(\S+)\s+(${QUOTED})`, 's');
 
 interface CompareParts {
   readonly key: Uint8Array;
@@ -102,7 +102,7 @@ function compareParts(line: string, target: string, rest: string): CompareParts 
     throw invalid(`malformed comparison: ${line}; got ${target}(${quoted('')})  ${quoted('')}`);
   }
   if (!isSign(sign)) throw invalid(`malformed comparison: ${line} (unknown operator ${sign})`);
-  return { key: utf8Bytes(unquote(key)), sign, value: unquote(value) };
+  return { key: rawBytes(unquote(key)), sign, value: unquote(value) };
 }
 
 function isSign(text: string): text is CompareSign {

@@ -63,8 +63,21 @@ async function readPart<Item>(
   for (;;) {
     const { done, value } = await lines.next();
     if (done === true) throw new ExitError(Exit.invalidInput, 'EOF');
-    const line = value.trim();
+    const line = trimmed(value);
     if (line === '') return items;
     items.push(await parse(line));
   }
+}
+
+/**
+ * etcd also trims a wide or no-break space, although it may be the end of a key or value. Throws
+ * ExitError where it may be.
+ */
+function trimmed(text: string): string {
+  const line = text.trim();
+  if (/^[^ \t\f\r]/.test(text.trimStart().slice(line.length)) && /[^"'`]$/.test(line)) {
+    const advice = 'remove it, or write the last word in quotes';
+    throw new ExitError(Exit.invalidInput, `a line ends in an unusual space (${advice}): ${line}`);
+  }
+  return line;
 }

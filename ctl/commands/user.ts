@@ -4,7 +4,7 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
-import { askSecret, inputLines } from '../../lib/command-line/terminal.ts';
+import { askSecret } from '../../lib/command-line/terminal.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';
 import { roleGetPrinter } from '../print/roles.ts';
@@ -22,8 +22,10 @@ const INTERACTIVE: FlagSpec = {
   name: 'interactive',
   kind: 'bool',
   initial: 'true',
-  usage: 'prompt for the password; false reads it from standard input',
+  usage: 'prompt for the password; false reads it as one line from standard input',
 };
+
+const WITHOUT_ONE = 'a user without one is added with --no-password';
 
 export const userCommand: Command = {
   use: 'user <subcommand>',
@@ -98,6 +100,7 @@ async function newUser(
   const colon = text.indexOf(':');
   if (colon < 0) return { user: text, password: await readPassword(invocation, text) };
   if (colon === 0) throw badArgs('empty user name is not allowed');
+  if (colon === text.length - 1) throw badArgs(`empty password after the colon; ${WITHOUT_ONE}`);
   return { user: text.slice(0, colon), password: text.slice(colon + 1) };
 }
 
@@ -169,15 +172,23 @@ function onlyArg({ args }: Invocation, command: string): string {
 }
 
 async function readPassword({ flags }: Invocation, name: string): Promise<string> {
-  if (!flags.bool('interactive')) return await firstWordOfInput();
-  const password = await askSecret(`Password of ${name}: `);
+  const isInteractive = flags.bool('interactive');
+  const password = await askSecret(isInteractive ? `Password of ${name}: ` : '');
+  if (/[^\P{Cc}\t]/u.test(password)) throw badArgs('the password has a control character');
+  if (!isInteractive) return checkPiped(password);
   if (password === '') throw badArgs('empty password');
   const again = await askSecret(`Type password of ${name} again for confirmation: `);
   if (password !== again) throw badArgs('given passwords are different');
   return password;
 }
 
-async function firstWordOfInput(): Promise<string> {
-  for await (const line of inputLines()) return line.trim().split(/\s+/)[0] ?? '';
-  return '';
+/** etcd takes the line's first word, even if there is none. We take the whole line, or refuse. */
+function checkPiped(password: string): string {
+  if (password === '') throw badArgs(`empty password on standard input; ${WITHOUT_ONE}`);
+  if (password !== password.trim()) {
+    throw badArgs(
+      'the password begins or ends with white space; remove it, or give the password twice without --interactive=false',
+    );
+  }
+  return password;
 }

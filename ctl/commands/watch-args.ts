@@ -4,6 +4,7 @@
 import type { WatchOptions } from '../../client/watch.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { rawBytes, requireUtf8 } from '../../lib/command-line/raw-text.ts';
 
 export const WATCH_FLAGS: readonly FlagSpec[] = [
   {
@@ -54,7 +55,7 @@ export function watchArgs(
   environment: EnvironmentKeys,
 ): WatchArgs {
   if (after?.length === 0) throw badArgs(`${BAD_COUNT} (found separator --, but no commands)`);
-  const command = after ?? [];
+  const command = (after ?? []).map((word) => requireUtf8('the command to run', word));
   if (environment.key === '') return { keys: before, command };
   if (before.length > 0) throw badArgs(`${BAD_COUNT} (found conflicting environment key)`);
   const { key, rangeEnd } = environment;
@@ -65,8 +66,8 @@ export function watchArgs(
 export function watchRequest(
   flags: FlagSet,
   keys: readonly string[],
-): { readonly key: string; readonly options: WatchOptions } {
-  const [key, rangeEnd] = keys;
+): { readonly key: Uint8Array; readonly options: WatchOptions } {
+  const [key, rangeEnd] = keys.map(rawBytes);
   if (key === undefined) throw badArgs(BAD_COUNT);
   const prefix = flags.bool('prefix');
   const isRange = rangeEnd !== undefined && keys.length === 2;

@@ -5,6 +5,7 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { FlagError, FlagSet } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { rawBytes, rawVariable } from '../../lib/command-line/raw-text.ts';
 import { inputLines } from '../../lib/command-line/terminal.ts';
 import { words } from '../../lib/command-line/words.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
@@ -27,6 +28,7 @@ export const watchCommand: Command = {
   use: 'watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]',
   short: 'Watches a key, a prefix or a range for events',
   group: Group.keys,
+  takesBytes: true,
   flags: WATCH_FLAGS,
   run,
 };
@@ -50,10 +52,10 @@ async function run(invocation: Invocation): Promise<void> {
 }
 
 function environmentKeys(): EnvironmentKeys {
-  const key = process.env['ETCDCTL_WATCH_KEY'] ?? '';
-  const rangeEnd = process.env['ETCDCTL_WATCH_RANGE_END'] ?? '';
+  const key = rawVariable('ETCDCTL_WATCH_KEY');
+  const rangeEnd = rawVariable('ETCDCTL_WATCH_RANGE_END');
   if (key === '' && rangeEnd !== '') {
-    const shown = quoted(rangeEnd);
+    const shown = quoted(rawBytes(rangeEnd));
     throw badArgs(`ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${shown}`);
   }
   return { key, rangeEnd };

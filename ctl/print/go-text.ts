@@ -1,5 +1,5 @@
 // Formats values as Go does: quoted strings, hexadecimal IDs and human-readable sizes.
-import { maybeUtf8Text, utf8Text } from '../../lib/base/bytes.ts';
+import { maybeUtf8Text } from '../../lib/base/bytes.ts';
 
 /** What Go calls printable: letters, marks, numbers, punctuation, symbols, and the plain space. */
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
@@ -44,7 +44,7 @@ function quotedBytes(bytes: Uint8Array): string {
       text += `\\x${hex(bytes[i] ?? 0, 2)}`;
       i++;
     } else {
-      text += escaped(utf8Text(bytes.subarray(i, i + length)));
+      text += escaped(Buffer.from(bytes.subarray(i, i + length)).toString());
       i += length;
     }
   }

@@ -1,6 +1,7 @@
 // Prints lease responses.
-import { utf8Text } from '../../lib/base/bytes.ts';
+
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import type { Piece } from '../../lib/process/output.ts';
 import {
   createResponseHeader,
   encodeResponseHeader,
@@ -12,7 +13,7 @@ import {
   type ResponseHeader,
 } from '../../lib/proto/gen/rpc.ts';
 import { field, headerFields, leaseField } from './fields.ts';
-import { hexLease, listText, quoted } from './go-text.ts';
+import { hexLease, quoted } from './go-text.ts';
 import { headerJson } from './json.ts';
 import { headerPrinter, type MessagePrinter } from './printer.ts';
 
@@ -46,7 +47,7 @@ export const leaseTimeToLivePrinter: MessagePrinter<{
   readonly response: LeaseTimeToLiveResponse;
   readonly keys: boolean;
 }> = {
-  simple: ({ response, keys }) => [timeToLiveLine(response, keys)],
+  simple: ({ response, keys }) => timeToLiveLine(response, keys),
   fields: ({ response }, isHex) => [
     ...ttlFields(response, isHex),
     field('GrantedTTL', response.grantedTtl),
@@ -96,10 +97,11 @@ function headerBytes({ header }: { readonly header: ResponseHeader | undefined }
   return encodeResponseHeader(createResponseHeader(header));
 }
 
-function timeToLiveLine(response: LeaseTimeToLiveResponse, withKeys: boolean): string {
+function timeToLiveLine(response: LeaseTimeToLiveResponse, withKeys: boolean): readonly Piece[] {
   const { id, ttl, grantedTtl, keys } = response;
   const lease = `lease ${hexLease(id)}`;
-  if (grantedTtl === 0 && ttl === -1) return `${lease} already expired\n`;
-  const attached = withKeys ? `, attached keys(${listText(keys.map(utf8Text))})` : '';
-  return `${lease} granted with TTL(${grantedTtl}s), remaining(${ttl}s)${attached}\n`;
+  if (grantedTtl === 0 && ttl === -1) return [`${lease} already expired\n`];
+  const list = keys.flatMap((key) => [' ', key]).slice(1);
+  const attached = withKeys ? [', attached keys([', ...list, '])'] : [];
+  return [`${lease} granted with TTL(${grantedTtl}s), remaining(${ttl}s)`, ...attached, '\n'];
 }

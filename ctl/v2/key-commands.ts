@@ -1,6 +1,6 @@
 // The v2 commands that read and write keys. etcd: the files of etcdctl/ctlv2/command.
 
-import { utf8Text } from '../../lib/base/bytes.ts';
+import { maybeUtf8Text } from '../../lib/base/bytes.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { readInput } from '../../lib/command-line/terminal.ts';
@@ -125,7 +125,10 @@ async function openKeys({ globals, args }: V2Invocation): Promise<OpenKeys> {
 
 /** The second argument, or standard input. */
 async function readValue({ args }: V2Invocation): Promise<string> {
-  const value = args[1] ?? utf8Text(await readInput());
+  const value = args[1] ?? maybeUtf8Text(await readInput());
+  if (value === undefined) {
+    throw failure(Exit.badArgs, 'the value is not UTF-8, and the v2 API has only text; use base64');
+  }
   if (args[1] === undefined && value === '') throw failure(Exit.badArgs, 'value required');
   return value;
 }

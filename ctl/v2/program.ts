@@ -1,9 +1,11 @@
 // Runs etcdctl with ETCDCTL_API=2, for legacy users of the v2 API that --enable-v2 serves. etcd:
 // etcdctl/ctlv2/ctl.go.
+
 import { messageOf } from '../../lib/base/message-of.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { FlagError, FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { rawArguments, requireUtf8 } from '../../lib/command-line/raw-text.ts';
 import { flagLines } from '../../lib/command-line/usage.ts';
 import { flushOutput, printErrorLine, writeOut } from '../../lib/process/output.ts';
 import { clusterHealthCommand } from './cluster-health.ts';
@@ -29,7 +31,8 @@ const PROGRAM: V2Command = {
 export async function runV2Program(args: readonly string[]): Promise<never> {
   let exitCode: number = Exit.success;
   try {
-    await run(args);
+    // The v2 API has only text.
+    await run(rawArguments(args).map((argument) => requireUtf8('an argument', argument)));
   } catch (error) {
     exitCode = error instanceof SilentExit ? error.exitCode : Exit.error;
     if (!(error instanceof SilentExit)) printErrorLine(messageOf(error));

@@ -1,7 +1,9 @@
 // Creates the v2 client from the global flags and the environment. etcd:
 // etcdctl/ctlv2/command/util.go.
+
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { rawVariable, requireUtf8 } from '../../lib/command-line/raw-text.ts';
 import { askSecret } from '../../lib/command-line/terminal.ts';
 import { printErrorLine } from '../../lib/process/output.ts';
 import { switchFlag } from './command.ts';
@@ -146,5 +148,5 @@ function isDiscoveryInsecure(globals: FlagSet): boolean {
 
 /** The flag's value, falling back to the environment variable. */
 function given(globals: FlagSet, flag: string, variable: string): string {
-  return globals.text(flag) || (process.env[variable] ?? '');
+  return globals.text(flag) || requireUtf8(variable, rawVariable(variable));
 }

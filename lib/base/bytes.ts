@@ -8,7 +8,7 @@ export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-const strictDecoder = new TextDecoder('utf-8', { fatal: true });
+const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Negative, zero or positive as `a` sorts before, equal to or after `b` in unsigned byte order. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
@@ -72,7 +72,7 @@ export function utf8Text(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** Text of UTF-8 bytes, or undefined when they are not UTF-8. */
+/** Text of UTF-8 bytes, with any byte order mark, or undefined when they are not UTF-8. */
 export function maybeUtf8Text(bytes: Uint8Array): string | undefined {
   try {
     return strictDecoder.decode(bytes);

@@ -22,6 +22,8 @@ export interface Command {
   /** Heading under which the help of the program lists it. */
   readonly group?: string;
   readonly flags?: readonly FlagSpec[];
+  /** Its arguments are raw text, to be read with `rawBytes`. Other commands get only UTF-8. */
+  readonly takesBytes?: true;
   /** Flags that subcommands inherit. */
   readonly sharedFlags?: readonly FlagSpec[];
   readonly commands?: readonly Command[];

@@ -5,6 +5,7 @@ import { DurationError, formatDurationNs, parseDurationNs } from '../base/durati
 import { NumberError, parseBool, parseInt64, parseUint64 } from '../base/go-number.ts';
 import { nearestWords } from '../base/nearest-word.ts';
 import { lookAlikeFlag, pastedValueProblem } from '../base/pasted.ts';
+import { requireUtf8 } from './raw-text.ts';
 
 export type FlagKind = 'text' | 'bool' | 'int' | 'uint' | 'duration' | 'list';
 
@@ -207,6 +208,7 @@ function assign(flag: Flag, text: string): void {
   const { spec } = flag;
   const problem = pastedValueProblem(text, PATH_FLAG.test(spec.name));
   if (problem !== undefined) throw new PastedError(`the value of --${spec.name} ${problem}`);
+  requireUtf8(`the value of --${spec.name}`, text);
   try {
     const value = parseValue(spec.kind, text);
     const again = flag.changed && typeof flag.value === 'object' && typeof value === 'object';

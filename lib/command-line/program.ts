@@ -17,6 +17,7 @@ import { COMPLETE, completions } from './completions.ts';
 import { Exit, ExitError, SilentExit } from './exit-error.ts';
 import { FlagError, type FlagSet } from './flag-set.ts';
 import { Group } from './groups.ts';
+import { rawArguments, requireUtf8 } from './raw-text.ts';
 import { helpText, usageText } from './usage.ts';
 
 /** Runs the program and ends the process with its exit code. */
@@ -24,7 +25,7 @@ export async function runProgram(program: Command, args: readonly string[]): Pro
   // Hide deprecation warnings from users. Node warns when an IP address is the TLS server name.
   process.noDeprecation = true;
   const withHelp = { ...program, commands: [...(program.commands ?? []), helpCommand(program)] };
-  const exitCode = await exitCodeOf(() => runCommandLine(withHelp, args));
+  const exitCode = await exitCodeOf(() => runCommandLine(withHelp, rawArguments(args)));
   await flushOutput();
   process.exit(exitCode);
 }
@@ -71,6 +72,7 @@ async function runCommandLine(program: Command, args: readonly string[]): Promis
     writeOut(helpText(path));
     return;
   }
+  if (!command.takesBytes) for (const argument of rest) requireUtf8('an argument', argument);
   const inherited = inheritedFlags(path).map((spec) => spec.name);
   await command.run({ flags, args: rest, commandLine: args, inherited });
 }

@@ -61,3 +61,9 @@ export const SIGNAL_REFERENCES_MIN = 256;
 export const DIRECTORY_READ_BYTES = 32_768;
 /** Entries that a reader gets in one turn where a directory is read as a whole. */
 export const DIRECTORY_TURN_ENTRIES = 1024;
+
+/** A line with a password. Far more than bcrypt's 72 bytes, but an endless input ends. */
+export const SECRET_LINE_BYTES_MAX = 4096;
+
+/** How often an empty, non-blocking standard input is read again: too short to be noticed. */
+export const INPUT_RETRY_MS = 10;
