@@ -1,13 +1,18 @@
 // Implements `etcdctl role`. etcd: role_command.go.
+
+import type { EtcdClient } from '../../client/client.ts';
 import { type KeyRange, keyRange } from '../../client/key-range.ts';
-import { equalBytes } from '../../lib/base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { type Grant, type GrantStep, grantSteps } from '../../lib/base/grant-steps.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
-import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
-import { printErrorLine } from '../../lib/process/output.ts';
-import type { AuthRoleGetResponse } from '../../lib/proto/gen/rpc.ts';
+import { rawBytes, requireUtf8 } from '../../lib/command-line/raw-text.ts';
+import { type Permission, PermissionType } from '../../lib/proto/gen/auth.ts';
+import { errorText } from '../failure.ts';
 import { withSession } from '../global-flags.ts';
+import type { Acknowledgement } from '../print/printer.ts';
 import {
   roleAddPrinter,
   roleDeletePrinter,
@@ -27,6 +32,9 @@ const RANGE_FLAGS: readonly FlagSpec[] = [
   },
 ];
 
+/** Indexed by etcd's permission type. */
+const TYPES = ['read', 'write', 'readwrite'] as const;
+
 export const roleCommand: Command = {
   use: 'role <subcommand>',
   short: 'Adds, deletes and lists roles, and grants them permissions',
@@ -40,12 +48,14 @@ export const roleCommand: Command = {
       use: 'grant-permission [options] <role name> <permission type> <key> [endkey]',
       short: 'Grants a role read, write or readwrite permission on keys',
       flags: RANGE_FLAGS,
+      takesBytes: true,
       run: grantPermission,
     },
     {
       use: 'revoke-permission <role name> <key> [endkey]',
       short: 'Revokes permissions on keys from a role',
       flags: RANGE_FLAGS,
+      takesBytes: true,
       run: revokePermission,
     },
   ],
@@ -86,29 +96,45 @@ async function grantPermission(invocation: Invocation): Promise<void> {
       'role grant command requires role name, permission type, and key [endkey] as its argument',
     );
   }
-  const permissionType = permissionTypeOf(type);
-  const { key, rangeEnd } = permissionRange(invocation, keys);
+  requireUtf8('the role name', name);
+  const permType = permissionTypeOf(type);
+  const wanted = grantOf({ ...permissionRange(invocation, keys), permType });
   await withSession(invocation, async ({ client, display }) => {
-    const permission = { type: permissionType, key, rangeEnd };
-    const response = await client.auth.roleGrantPermission(name, permission);
+    const role = await client.auth.roleGet(name);
+    const steps = grantSteps(role.perm.map(grantOf), wanted);
+    let response: Acknowledgement['response'] = role;
+    for (const [done, step] of steps.entries()) {
+      try {
+        response = await takeStep(client, name, step);
+      } catch (cause) {
+        if (done === 0) throw cause;
+        const text =
+          `role ${name} is only partly updated (${done} of ${steps.length} steps): ${errorText(cause)}\n` +
+          'It may have its earlier permission for these keys, a temporary one, or none. Run this command again.';
+        throw new ExitError(Exit.error, text, { cause });
+      }
+    }
     display.show(roleGrantPrinter, { name, response });
-    if (permissionType === 'readwrite') return;
-    // The grant has succeeded, whether or not the role can be read.
-    const role = await client.auth.roleGet(name).catch(() => undefined);
-    warnOfEarlierGrant(role?.perm ?? [], permission);
   });
 }
 
-/** etcd: a grant replaces only the first permission with its key, and otherwise adds another. */
-function warnOfEarlierGrant(all: AuthRoleGetResponse['perm'], { key, rangeEnd }: KeyRange): void {
-  const same = all.filter(
-    (each) => equalBytes(each.key, key) && equalBytes(each.rangeEnd, rangeEnd),
-  );
-  if (new Set(same.map(({ permType }) => permType)).size < 2) return;
-  printErrorLine(
-    'Warning: the role also keeps its earlier permission for these keys. ' +
-      'To narrow it, run role revoke-permission for them, and then this command again.',
-  );
+function grantOf({ key, rangeEnd, permType }: Permission): Grant {
+  const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
+  return { key: text(key), rangeEnd: text(rangeEnd), permType };
+}
+
+function takeStep(
+  { auth }: EtcdClient,
+  name: string,
+  step: GrantStep,
+): Promise<Acknowledgement['response']> {
+  const range = {
+    key: Buffer.from(step.key, 'latin1'),
+    rangeEnd: Buffer.from(step.rangeEnd, 'latin1'),
+  };
+  return step.action === 'revoke'
+    ? auth.roleRevokePermission(name, range)
+    : auth.roleGrantPermission(name, { ...range, type: TYPES[step.permType] ?? 'read' });
 }
 
 async function revokePermission(invocation: Invocation): Promise<void> {
@@ -118,32 +144,33 @@ async function revokePermission(invocation: Invocation): Promise<void> {
       'role revoke-permission command requires role name and key [endkey] as its argument',
     );
   }
+  requireUtf8('the role name', name);
   const range = permissionRange(invocation, keys);
   await withSession(invocation, async ({ client, display }) => {
     const response = await client.auth.roleRevokePermission(name, range);
-    const shownKey = keyRange(keys[0] ?? '', {}).key;
+    const shownKey = rawBytes(keys[0] ?? '');
     display.show(roleRevokePrinter, { name, key: shownKey, rangeEnd: range.rangeEnd, response });
   });
 }
 
-function permissionTypeOf(text: string): 'read' | 'write' | 'readwrite' {
+function permissionTypeOf(text: string): Permission['permType'] {
   const type = text.toLowerCase();
-  if (type === 'read' || type === 'write' || type === 'readwrite') return type;
+  if (type === 'read' || type === 'write' || type === 'readwrite') return PermissionType[type];
   throw badArgs(`invalid permission type: ${text}`);
 }
 
 function permissionRange({ flags }: Invocation, keys: readonly string[]): KeyRange {
-  const [key = '', end] = keys;
+  const [key = EMPTY_BYTES, end] = keys.map(rawBytes);
   const prefix = flags.bool('prefix');
   const fromKey = flags.bool('from-key');
   if (prefix && fromKey) throw badArgs('--from-key and --prefix flags are mutually exclusive');
-  if (end !== undefined && key !== '') {
+  if (end !== undefined && key.length > 0) {
     if (prefix) throw badArgs('unexpected endkey argument with --prefix flag');
     if (fromKey) throw badArgs('unexpected endkey argument with --from-key flag');
     return keyRange(key, { rangeEnd: end });
   }
   // etcd: an empty key without flags means the smallest possible key.
-  if (key === '' && !prefix && !fromKey) return keyRange('\0', {});
+  if (key.length === 0 && !prefix && !fromKey) return keyRange('\0', {});
   return keyRange(key, { prefix, fromKey });
 }
 

@@ -95,6 +95,8 @@ describe.runIf(isLinux)('arguments and variables', () => {
   });
 
   it('name permissions and quotas, and the keys of a lease are shown', async () => {
+    const grant = String.raw`ctl role add b; ctl role grant-permission b read $'\xfd' --prefix`;
+    expect(await shell(`${grant}; ctl role get b`)).toContain('[\xfd, \xfe) (prefix \xfd)');
     expect(await shell(String.raw`ctl quota set $'\xfd' --max-keys=9`)).toContain('"\\xfd"');
     const { id } = await client.leases.grant(600);
     await client.kv.put(bytes('l\xff'), '', { lease: id });

@@ -99,17 +99,6 @@ describe('before authentication is enabled', () => {
     ]);
   });
 
-  it('a grant that leaves a wider one in place warns', async () => {
-    const grant = async (...args) =>
-      (await rig.run(['role', 'grant-permission', 'shop', ...args, '/shop'])).stderr;
-    await out(['role', 'add', 'shop']);
-    expect((await grant('read')) + (await grant('--prefix', 'readwrite'))).toBe('');
-    expect(await grant('--prefix', 'read')).toContain('keeps its earlier permission');
-    await out(['role', 'revoke-permission', 'shop', '--prefix', '/shop']);
-    expect(await grant('--prefix', 'read')).toBe('');
-    await out(['role', 'delete', 'shop']);
-  });
-
   it('users get roles', async () => {
     const grant = ['user', 'grant-role', 'ada'];
     expect(await out([...grant, 'r'])).toBe('Role r is granted to user ada\n');
@@ -141,6 +130,33 @@ describe('while authentication is enabled', () => {
       2,
       'Error: rpc error: code = Unknown desc = auth: authentication failed, password was given for no password user',
     ]);
+  });
+
+  it('a narrower grant takes the write right, and the watch of a reader goes on', async () => {
+    const grant = (...args: string[]) => out([...ROOT, 'role', 'grant-permission', 'r', ...args]);
+    await grant('read', '/shop');
+    await grant('readwrite', '/shop', '--prefix');
+    const { header } = JSON.parse(await out([...ADA, 'put', '/shop/a', 'before', '-w', 'json']));
+    const watch = rig.tool.start([
+      ...ADA,
+      'watch',
+      '/shop',
+      '--prefix',
+      `--rev=${header.revision}`,
+    ]);
+    try {
+      await watch.whenShown('before');
+      expect(await grant('read', '/shop', '--prefix')).toBe('Role r updated\n');
+      expect((await failure([...ADA, 'put', '/shop/a', '1']))[1]).toContain('permission denied');
+      await out([...ROOT, 'put', '/shop/a', 'after']);
+      await watch.whenShown('after');
+    } finally {
+      await watch.stop();
+    }
+    for (const flags of [[], ['--prefix']]) {
+      await out([...ROOT, 'role', 'revoke-permission', 'r', '/shop', ...flags]);
+    }
+    expect(await out([...ROOT, 'role', 'get', 'r'])).not.toContain('/shop');
   });
 
   it('users see themselves, and root sees all', async () => {
