@@ -1,9 +1,7 @@
-// Sends requests to the member, and stores the token. The token is kept for this tab only and is
-// not a cookie, so the browser never sends it automatically.
+// Sends requests to the member, with the token.
 import type { Api } from '../server/console/api.ts';
 import { t } from './texts/language.ts';
-
-const TOKEN = 'token';
+import { currentToken, keepToken } from './token.ts';
 
 export class SignInRequired extends Error {}
 
@@ -21,7 +19,7 @@ export async function post(
   body: string,
   { signal, mode = 'read' }: PostOptions = {},
 ): Promise<Response> {
-  const authorization = sessionStorage.getItem(TOKEN);
+  const authorization = currentToken();
   const headers = {
     'x-etcd-console': mode,
     // Without a leader a write fails at once, and not with a timeout that leaves its outcome open.
@@ -59,9 +57,5 @@ export function ask<Path extends keyof Api>(
 
 export async function signIn(name: string, password: string): Promise<void> {
   const { token } = await postJson<{ token: string }>('v3/auth/authenticate', { name, password });
-  sessionStorage.setItem(TOKEN, token);
-}
-
-export function forgetToken(): void {
-  sessionStorage.removeItem(TOKEN);
+  keepToken(token);
 }

@@ -5,11 +5,12 @@ import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
 import { Banner, Banners } from './banners.tsx';
 import { showMoment } from './format.ts';
+import { keepUnsavedFor, unsaved } from './keys/unsaved.ts';
 import { Brand, IsOutageShown, Problem } from './parts/display.tsx';
 import { Icon } from './parts/icon.tsx';
-import { forgetToken } from './requests.ts';
 import { useRoute } from './route.ts';
 import { t } from './texts/language.ts';
+import { signOutAllTabs } from './token.ts';
 import { Access } from './views/access.tsx';
 import { Compare } from './views/compare.tsx';
 import { Keys } from './views/keys.tsx';
@@ -41,7 +42,8 @@ interface Props {
 
 export function Shell({ session, error, oldSinceMs, children }: Props) {
   const { view, params } = useRoute();
-  const [mayEdit, setMayEdit] = useState(false);
+  keepUnsavedFor(session.user);
+  const [mayEdit, setMayEdit] = useState(unsaved.size > 0);
   const [current, View] = VIEWS.find(([name]) => name === view) ?? VIEWS[0];
   const title = `${t[current]} · ${session.member} · etcd-ts`;
   useEffect(() => {
@@ -104,6 +106,8 @@ export function Shell({ session, error, oldSinceMs, children }: Props) {
 
 /** Loads the page again, so that nothing the user saw stays in it. */
 function signOut(): void {
-  forgetToken();
+  if (unsaved.size > 0 && !confirm(t.askSignOut)) return;
+  unsaved.clear();
+  signOutAllTabs();
   location.replace(location.pathname);
 }

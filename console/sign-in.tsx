@@ -1,4 +1,5 @@
 // The sign-in form.
+
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { SignInState } from '../server/console/api.ts';
@@ -6,8 +7,9 @@ import { Banner } from './banners.tsx';
 import { POLL_MS } from './limits.ts';
 import { Brand, Problem } from './parts/display.tsx';
 import { Field } from './parts/fields.tsx';
-import { forgetToken, postJson, signIn } from './requests.ts';
+import { postJson, signIn } from './requests.ts';
 import { t } from './texts/language.ts';
+import { forgetToken } from './token.ts';
 import { useQuery, useSubmit } from './use-query.ts';
 
 export function SignIn({ onDone, children }: { onDone: () => void; children: ComponentChildren }) {

@@ -1,11 +1,13 @@
 // Lists a role's permissions as they were granted, and grants and revokes them.
 import type { JSX } from 'preact';
+import { grantSteps } from '../../lib/base/grant-steps.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { Grant } from '../../server/console/api.ts';
 import { END, prefixEnd } from '../../server/console/intervals.ts';
 import { parseKey } from '../binary.ts';
-import { rangeOf } from '../gateway.ts';
 import { Table } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
+import { ask } from '../requests.ts';
 import { t } from '../texts/language.ts';
 import type { Editing } from './accounts.tsx';
 import { Action } from './action.tsx';
@@ -50,23 +52,15 @@ export function Grants({ role, grants, onDone }: Props): JSX.Element {
   );
 }
 
-export function GrantPermission({ role, grants, onDone }: Props): JSX.Element {
-  const grant = async (field: (name: string) => string): Promise<void> => {
+export function GrantPermission({ role, onDone }: Omit<Props, 'grants'>): JSX.Element {
+  const grant = (field: (name: string) => string): Promise<void> => {
     const key = parseKey(field('key'));
-    const range =
-      field('isPrefix') === ''
-        ? { key: btoa(key), range_end: '' }
-        : rangeOf({ begin: key, end: prefixEnd(key) });
-    const permType = Number(field('type'));
-    // etcd: a grant replaces only the first permission with its key, so a later one would remain.
-    const isNarrowed = grants
-      .filter((each) => btoa(each.key) === range.key)
-      .slice(1)
-      .some((each) => btoa(each.rangeEnd) === range.range_end && each.permType !== permType);
-    if (isNarrowed && TYPES[permType] !== 'readAndWrite') {
-      await change('auth/role/revoke', { role, ...range });
-    }
-    await change('auth/role/grant', { name: role, perm: { ...range, permType } });
+    const end = field('isPrefix') === '' ? '' : prefixEnd(key);
+    return setGrant(role, {
+      key,
+      rangeEnd: end === END ? '\0' : end,
+      permType: Number(field('type')),
+    });
   };
   return (
     <Action label={t.grantPermission} subject={role} act={grant} onDone={onDone}>
@@ -87,4 +81,18 @@ export function GrantPermission({ role, grants, onDone }: Props): JSX.Element {
       </label>
     </Action>
   );
+}
+
+async function setGrant(role: string, wanted: Grant): Promise<void> {
+  const steps = grantSteps((await ask('role', { name: role })).grants, wanted);
+  for (const [done, { action, key, rangeEnd, permType }] of steps.entries()) {
+    const range = { key: btoa(key), range_end: btoa(rangeEnd) };
+    const request =
+      action === 'revoke' ? { role, ...range } : { name: role, perm: { ...range, permType } };
+    try {
+      await change(`auth/role/${action}`, request);
+    } catch (cause) {
+      throw done === 0 ? cause : new Error(t.grantStopped(messageOf(cause)), { cause });
+    }
+  }
 }

@@ -13,6 +13,7 @@ import { ValueDiff } from '../parts/value-diff.tsx';
 import { setParams } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useSubmit } from '../use-query.ts';
+import { NEW_KEY, unsaved } from './unsaved.ts';
 import { type Draft, ValueField } from './value-field.tsx';
 
 interface Props {
@@ -24,8 +25,20 @@ interface Props {
 }
 
 export function KeyEditor({ name, opened, latest, onDone }: Props) {
-  const [typedName, setTypedName] = useState(showKey(name));
-  const [ttl, setTtl] = useState('');
+  const id = opened?.key ?? NEW_KEY;
+  const kept = unsaved.get(id);
+  const [suggestedName] = useState(showKey(name));
+  const [typedName, setTypedName] = useState(kept?.typedName ?? suggestedName);
+  const [ttl, setTtl] = useState(kept?.ttl ?? '');
+  const [text, setText] = useState(kept?.text);
+  useLayoutEffect(() => {
+    if (text === undefined && ttl === '' && typedName === suggestedName) unsaved.delete(id);
+    else unsaved.set(id, { opened, typedName, ttl, text });
+  }, [typedName, ttl, text]);
+  const close = (): void => {
+    unsaved.delete(id);
+    onDone();
+  };
   const [seen, setSeen] = useState(opened);
   const [draft, setDraft] = useState<Draft>();
   const reader = useRef<() => Draft>(null);
@@ -34,13 +47,21 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
   const save = async (value: Binary): Promise<void> => {
     await (ttl === '' ? putKey(key, value, seen) : putExpiringKey(key, value, Number(ttl)));
     setParams({ key });
-    onDone();
+    close();
   };
   return (
     <>
       <form class="stack" onSubmit={onSubmit}>
-        {opened === null && <NewKeyFields name={typedName} onName={setTypedName} onTtl={setTtl} />}
-        <ValueField name={key} original={opened?.value} reader={reader} />
+        {opened === null && (
+          <NewKeyFields name={typedName} ttl={ttl} onName={setTypedName} onTtl={setTtl} />
+        )}
+        <ValueField
+          name={key}
+          original={opened?.value}
+          typed={text}
+          onTyped={setText}
+          reader={reader}
+        />
         <Problem error={error} isOfAction />
         {latest !== undefined && latest?.modRevision !== seen?.modRevision && (
           <>
@@ -53,7 +74,7 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
         )}
         <div class="bar">
           <button type="submit">{t.save}</button>
-          <button type="button" onClick={onDone}>
+          <button type="button" onClick={close}>
             {t.cancel}
           </button>
         </div>
@@ -76,11 +97,12 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
 
 interface NewKeyProps {
   readonly name: string;
+  readonly ttl: string;
   readonly onName: (typed: string) => void;
   readonly onTtl: (typed: string) => void;
 }
 
-function NewKeyFields({ name, onName, onTtl }: NewKeyProps): JSX.Element {
+function NewKeyFields({ name, ttl, onName, onTtl }: NewKeyProps): JSX.Element {
   const first = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => first.current?.focus(), []);
   return (
@@ -98,6 +120,7 @@ function NewKeyFields({ name, onName, onTtl }: NewKeyProps): JSX.Element {
           type="number"
           min={1}
           placeholder={t.none}
+          defaultValue={ttl}
           onInput={(event) => onTtl(event.currentTarget.value)}
         />
       </Field>

@@ -1,4 +1,5 @@
 // Shows one key's value and revisions, with buttons to edit or delete it.
+
 import { useMemo, useState } from 'preact/hooks';
 import type { Binary, Session } from '../../server/console/api.ts';
 import { contains } from '../../server/console/intervals.ts';
@@ -15,6 +16,7 @@ import { useQuery } from '../use-query.ts';
 import { showValue } from '../value.ts';
 import { KeyEditor } from './key-editor.tsx';
 import { KeyHistory } from './key-history.tsx';
+import { unsaved } from './unsaved.ts';
 import { ValueView } from './value-view.tsx';
 
 interface Props {
@@ -29,7 +31,7 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
   const load = (signal: AbortSignal) => readKey(name, revision ?? 0, signal);
   const { data, error, reload } = useQuery(revision, load, revision ? undefined : POLL_MS);
   // The key as it was at the click guards the change, whatever is loaded meanwhile.
-  const [edited, setEdited] = useState<KeyValue>();
+  const [edited, setEdited] = useState(unsaved.get(name)?.opened ?? undefined);
   const [deleted, setDeleted] = useState<KeyValue>();
   const [isHistory, setHistory] = useState(false);
   const finish = (): void => {

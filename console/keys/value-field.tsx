@@ -22,16 +22,21 @@ interface Props {
   readonly name: Binary;
   /** Undefined for a new key. */
   readonly original: Binary | undefined;
+  /** The text, if it has been changed. */
+  readonly typed: string | undefined;
+  readonly onTyped: (typed: string | undefined) => void;
   /** Receives the function that returns the draft, or throws for bad base64. */
   readonly reader: RefObject<(() => Draft) | null>;
 }
 
 const SYNTAXES = ['text', 'json', 'yaml'] as const;
 
-export function ValueField({ name, original, reader }: Props): JSX.Element {
+export function ValueField({ name, original, typed, onTyped, reader }: Props): JSX.Element {
   const [opened] = useState(() => maybeText(original ?? ''));
   const isBase64 = opened === undefined;
-  const [text, setText] = useState(() => opened ?? btoa(original ?? ''));
+  const [unchanged] = useState(() => opened ?? btoa(original ?? ''));
+  const text = typed ?? unchanged;
+  const setText = (next: string): void => onTyped(next === unchanged ? undefined : next);
   const [chosen, setChosen] = useState<Syntax | undefined>(isBase64 ? 'text' : undefined);
   const [warning, setWarning] = useState<string>();
   const syntax = chosen ?? guessSyntax(name, opened ?? '') ?? guessSyntax(name, text) ?? 'text';

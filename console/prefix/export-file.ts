@@ -51,6 +51,9 @@ export async function readExport(file: Blob): Promise<ExportFile> {
     seen.add(pair.key);
     return pair;
   });
+  // The output of --keys-only cannot be told from that of keys whose values are all empty.
+  const hasValue = entries.some((entry) => typeof entry.value === 'string');
+  if (entries === kvs && pairs.length > 0 && !hasValue) throw new Error(t.noValues);
   return { prefix: start, pairs };
 }
 

@@ -15,6 +15,7 @@ export const CHINESE: typeof ENGLISH = {
   dark: '深色',
   signIn: '登录',
   signOut: '退出登录',
+  askSignOut: '退出登录并放弃尚未保存的内容？',
   password: '密码',
   readOnly: '只读',
   readWrite: '读写',
@@ -150,6 +151,8 @@ export const CHINESE: typeof ENGLISH = {
   importSummary: (created, modified, unchanged) =>
     `将创建 ${created} 个，覆盖 ${modified} 个，${unchanged} 个不变。`,
   notAnExport: '该文件不是导出文件：需要名为 "keys" 或 "kvs" 的列表。',
+  noValues:
+    '该文件不含任何值，可能是 --keys-only 的输出。请去掉该参数后重新获取。如果所有值确实为空，请在任意一项中添加 "value": ""。',
   badEntry: (index) => `第 ${index} 项需要位于文件前缀下的键，以及字符串值或有效的 base64。`,
   repeatedKey: (key) => `文件中的键 ${key} 重复。`,
   notPermitted: (key) => `你需要 ${key} 的读写权限。`,
@@ -222,6 +225,7 @@ export const CHINESE: typeof ENGLISH = {
   keyExists: '未写入：该键已存在。',
   conflict: '未写入：该键在你打开后已被修改。',
   changedMeanwhile: '你编辑期间发生了以下修改：',
+  notSaved: '尚未保存；在最新修订版本下允许编辑即可继续：',
   allowOverwrite: '允许覆盖此修改',
 
   // Compare
@@ -281,6 +285,8 @@ export const CHINESE: typeof ENGLISH = {
   changePassword: '修改密码',
   grantRole: '授予角色',
   revokeRole: '撤销角色',
+  grantStopped: (cause) =>
+    `角色只更新了一部分：${cause}。它对这些键可能仍有原来的权限、临时权限，或没有权限。请再次保存。`,
   grantPermission: '授予权限',
   readAndWrite: '读写',
   asPrefix: '具有此前缀的所有键',

@@ -14,6 +14,7 @@ export const ENGLISH = {
   dark: 'Dark',
   signIn: 'Sign in',
   signOut: 'Sign out',
+  askSignOut: 'Sign out, and discard the text that you have not saved?',
   password: 'Password',
   readOnly: 'Read-only',
   readWrite: 'Read-write',
@@ -165,6 +166,8 @@ export const ENGLISH = {
   importSummary: (created: number, modified: number, unchanged: number) =>
     `To create: ${created}. To overwrite: ${modified}. Unchanged: ${unchanged}.`,
   notAnExport: 'The file is not an export: it needs a list named "keys" or "kvs".',
+  noValues:
+    'The file has no values, like the output of --keys-only. Get the keys without that flag. If all values really are empty, add "value": "" to one entry.',
   badEntry: (index: number) =>
     `Entry ${index} needs a key under the prefix of the file, and a string value or valid base64.`,
   repeatedKey: (key: string) => `The file has the key ${key} twice.`,
@@ -239,6 +242,7 @@ export const ENGLISH = {
   keyExists: 'Nothing was written: the key already exists.',
   conflict: 'Nothing was written: the key has changed since you opened it.',
   changedMeanwhile: 'This changed while you were editing:',
+  notSaved: 'Not saved yet; allow editing at the latest revision to continue:',
   allowOverwrite: 'Allow overwriting this change',
 
   // Compare
@@ -298,6 +302,8 @@ export const ENGLISH = {
   changePassword: 'Change password',
   grantRole: 'Grant role',
   revokeRole: 'Revoke role',
+  grantStopped: (cause: string) =>
+    `The role is only partly updated: ${cause}. It may have its earlier permission for these keys, a temporary one, or none. Save again.`,
   grantPermission: 'Grant permission',
   readAndWrite: 'Read and write',
   asPrefix: 'All keys with this prefix',

@@ -100,7 +100,7 @@ function Details({
               onDone={reload}
             />
           )}
-          {editsGrants && <GrantPermission role={name} grants={data.grants} onDone={reload} />}
+          {editsGrants && <GrantPermission role={name} onDone={reload} />}
           {!isRoot && <SetLimits kind={kind} name={name} limits={data.limits} onDone={reload} />}
           <DeleteAccount
             kind={kind}

@@ -1,12 +1,14 @@
 // The view of keys: the tree at a revision, beside the selected key.
+
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TreeRow } from '../../server/console/api.ts';
 import { showNumber } from '../format.ts';
 import { KeyEditor } from '../keys/key-editor.tsx';
 import { KeyPanel } from '../keys/key-panel.tsx';
 import { KeyTree } from '../keys/key-tree.tsx';
+import { NEW_KEY, unsaved } from '../keys/unsaved.ts';
 import { useTree } from '../keys/use-tree.ts';
-import { Problem } from '../parts/display.tsx';
+import { KeyLink, Problem } from '../parts/display.tsx';
 import { ParamField, RevisionField } from '../parts/fields.tsx';
 import { PrefixActions } from '../prefix/prefix-actions.tsx';
 import { setParams, type ViewProps } from '../route.ts';
@@ -15,7 +17,7 @@ import { t } from '../texts/language.ts';
 export function Keys({ params, session, mayEdit }: ViewProps) {
   const tree = useTree(params, session);
   const { prefix, revision, isLatest } = tree;
-  const [isCreating, setCreating] = useState(false);
+  const [isCreating, setCreating] = useState(unsaved.has(NEW_KEY));
   const isWritable = mayEdit && isLatest;
   const { key } = params;
   const details = useRef<HTMLElement>(null);
@@ -66,6 +68,7 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
         </div>
       </div>
       <Problem error={tree.query.error} />
+      <UnsavedNote shown={isWritable ? (isCreating ? NEW_KEY : key) : undefined} />
       <div class="split">
         <TreeCard tree={tree} seesAll={session.isAdmin} selected={key} onChoose={choose} />
         <section ref={details} class="card" aria-label={t.details} tabIndex={0}>
@@ -77,6 +80,20 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
         </section>
       </div>
     </>
+  );
+}
+
+/** Names the keys whose unsaved text is out of sight. */
+function UnsavedNote({ shown }: { readonly shown: string | undefined }) {
+  const keys = [...unsaved.keys()].filter((key) => key !== shown);
+  if (keys.length === 0) return null;
+  return (
+    <p class="bar" role="status">
+      {t.notSaved}
+      {keys.map((key) =>
+        key === NEW_KEY ? <span key={key}>{t.newKey}</span> : <KeyLink key={key} name={key} />,
+      )}
+    </p>
   );
 }
 

@@ -186,6 +186,7 @@ export const DAILY_STEPS: Steps = {
       ['{', 'Not valid JSON'],
       ['null', 'not an export'],
       ['{"keys":[{"key":"a","value":1}]}', 'Entry 1'],
+      ['{"kvs":[{"key":"YQ==","version":1},{"key":"Yg==","value":null}]}', '--keys-only'],
       [JSON.stringify({ keys: [entry, entry] }), 'twice'],
       [JSON.stringify({ keys: Array(20_001).fill(entry) }), 'The limit is'],
       [JSON.stringify({ keys: [{ key: 'a', value: 'x'.repeat(2e6) }] }), 'max-request-bytes'],
@@ -196,6 +197,16 @@ export const DAILY_STEPS: Steps = {
     await upload(page, Buffer.from('\ufeff{"kvs":[{"key":"YQ==","value":"Yg=="}]}\r\n', 'utf16le'));
     await confirm(page, 'Import');
     strictEqual(await client.kv.getString('a'), 'b');
+    for (const content of [
+      '{"kvs":[{"key":"YQ=="},{"key":"Yg==","value":"Yg=="}]}',
+      '{"kvs":[{"key":"YQ==","value":""}]}',
+    ]) {
+      await client.kv.put('a', 'b');
+      await press(page, 'Import');
+      await upload(page, content);
+      await confirm(page, 'Import');
+      strictEqual(await client.kv.getString('a'), '');
+    }
   },
   async 'a prefix is deleted, but no more keys than were counted'({ page, client: { kv } }) {
     await press(page, 'Delete prefix');

@@ -1,6 +1,6 @@
 // Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
 // members by roles and labels, and axe audits each view. A failure names the step.
-// `npm run test:slow -- console [views] [daily] [tenants] [outage] [disks] [tls] [scroll]`
+// `npm run test:slow -- console [views] [daily] [sessions] [tenants] [outage] [disks] [tls] [scroll]`
 // `--screenshots` retakes the manual's pictures. CHROMIUM_BIN names the browser.
 
 import { chromium } from 'playwright-core';
@@ -10,6 +10,7 @@ import { DAILY_STEPS } from './daily-steps.ts';
 import { DISK_SETTING, DISK_STEPS } from './disk-steps.ts';
 import { OUTAGE_SETTING, OUTAGE_STEPS } from './outage-steps.ts';
 import { SCROLL_SETTING, SCROLL_STEPS } from './scroll-steps.ts';
+import { SESSION_STEPS } from './session-steps.ts';
 import { withStage } from './stage.ts';
 import { TENANT_STEPS } from './tenant-steps.ts';
 import { VIEW_STEPS } from './view-steps.ts';
@@ -17,6 +18,7 @@ import { VIEW_STEPS } from './view-steps.ts';
 const STORIES = [
   ['views', { memberCount: 3 }, { ...VIEW_STEPS, ...ACCESS_STEPS }],
   ['daily', { memberCount: 1 }, DAILY_STEPS],
+  ['sessions', { memberCount: 1 }, SESSION_STEPS],
   ['tenants', { memberCount: 1 }, TENANT_STEPS],
   ['outage', OUTAGE_SETTING, OUTAGE_STEPS],
   ['disks', DISK_SETTING, DISK_STEPS],

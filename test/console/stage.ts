@@ -50,7 +50,8 @@ export async function withStage(
     await cluster.foundWith(members);
     const { endpoint } = members[0];
     const client = new EtcdClient({ endpoints: [endpoint], ...PATIENT });
-    const page = await browser.newPage({ viewport: DESKTOP, locale: 'en-US' });
+    const context = await browser.newContext({ viewport: DESKTOP, locale: 'en-US' });
+    const page = await context.newPage();
     const faults: string[] = [];
     page.on('pageerror', (error) => faults.push(error.message));
     page.on(
@@ -63,7 +64,7 @@ export async function withStage(
       deepStrictEqual(faults, []);
     } finally {
       client.close();
-      await page.close();
+      await context.close();
     }
   });
 }

@@ -51,9 +51,9 @@ export const TENANT_STEPS: Steps = {
     // Behind a permission for the key itself, etcd adds a grant to the earlier one for the prefix.
     const single = { type: 'read', key: '/shop/' } as const;
     await as(stage, 'root', ({ auth }) => auth.roleGrantPermission('shop', single));
-    for (const type of ['Write', 'Read']) {
+    for (const type of ['Write', 'Read and write', 'Read']) {
       await submit(page, 'Grant permission: shop', { type, key: '/shop/' });
-      await page.getByRole('row', { name: `${type} Prefix /shop/` }).waitFor();
+      await page.getByRole('row', { name: new RegExp(`^${type} Prefix /shop/`) }).waitFor();
     }
     await as(stage, 'root', async ({ auth }) => {
       deepStrictEqual(
