@@ -35,6 +35,8 @@ export interface Lease extends DueItem {
 
 export interface CheckpointDue extends DueItem {
   readonly lease: Lease;
+  /** A checkpoint is on its way through the log, so a renewal must take it back first. */
+  isProposed: boolean;
 }
 
 /** The keys that a user may access. It must never change. */

@@ -180,6 +180,7 @@ export class Lessor {
     const lease = this.#leases.get(id);
     if (lease === undefined) return;
     lease.remainingTtlSeconds = remainingTtlSeconds;
+    if (lease.checkpoint !== undefined) lease.checkpoint.isProposed = false;
     if (persist) this.#persist(lease);
     if (this.#primary) this.#fresh.push(lease);
   }
@@ -335,9 +336,8 @@ export class Lessor {
     const lease = this.#leases.get(id);
     if (lease === undefined) return { kind: 'notFound' };
     if (this.#hasEnded(lease, cutoffMs)) return { kind: 'expired' };
-    if (this.#options.checkpoints && lease.remainingTtlSeconds > 0) {
-      return { kind: 'checkpointed' };
-    }
+    const isCheckpointed = lease.remainingTtlSeconds > 0 || lease.checkpoint?.isProposed === true;
+    if (this.#options.checkpoints && isCheckpointed) return { kind: 'checkpointed' };
     this.#start(lease, nowMs + lifeMs(lease));
     this.#options.metrics?.renewed.inc();
     return { kind: 'renewed', ttlSeconds: lease.ttlSeconds };
@@ -417,7 +417,8 @@ export class Lessor {
       const { lease } = item;
       if (lease.expiryMs <= nowMs) continue;
       const remainingTtlSeconds = Math.ceil((lease.expiryMs - nowMs) / 1000);
-      if (remainingTtlSeconds < lease.ttlSeconds) due.push({ id: lease.id, remainingTtlSeconds });
+      item.isProposed = remainingTtlSeconds < lease.ttlSeconds;
+      if (item.isProposed) due.push({ id: lease.id, remainingTtlSeconds });
       else if (lease.remainingTtlSeconds > 0) due.push({ id: lease.id, remainingTtlSeconds: 0 });
       // Renewed a moment ago. etcd: such a lease has no checkpoint any more until there is another
       // leader.
@@ -459,10 +460,10 @@ export class Lessor {
   }
 
   #scheduleCheckpoint(lease: Lease, nowMs: number): void {
-    if (lifeMs(lease) <= CHECKPOINT_INTERVAL_MS) return;
-    lease.checkpoint ??= { dueMs: 0, heapIndex: -1, lease };
-    // A renewal can overtake a checkpoint in flight, which then understates the remaining time.
+    // A checkpoint that is proposed again can follow a renewal, and understate the remaining time.
     const isOutdated = lease.remainingTtlSeconds > 0 && lease.expiryMs > nowMs + lifeMs(lease);
+    if (!isOutdated && lifeMs(lease) <= CHECKPOINT_INTERVAL_MS) return;
+    lease.checkpoint ??= { dueMs: 0, heapIndex: -1, lease, isProposed: false };
     if (isOutdated) this.#checkpoints.schedule(lease.checkpoint, nowMs);
     else if (!this.#checkpoints.has(lease.checkpoint))
       this.#checkpoints.schedule(lease.checkpoint, nowMs + CHECKPOINT_INTERVAL_MS);

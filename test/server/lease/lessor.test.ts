@@ -376,6 +376,27 @@ describe('checkpoints', () => {
     ).toEqual(new Set(['1 0']));
   });
 
+  it('are taken back also if they leave less than their interval', () => {
+    const leases = new Lessor(new SimBackend(), options);
+    leases.grant(1n, 360);
+    leases.promote(0, NOW);
+    const laterMs = NOW + 300_000;
+    leases.renew(1n, laterMs);
+    leases.checkpoint(1n, 60, true);
+    expect(leases.dueCheckpoints(laterMs, 10)).toEqual([{ id: 1n, remainingTtlSeconds: 0 }]);
+  });
+
+  it('hold back a renewal while they are on their way through the log', () => {
+    const leases = new Lessor(new SimBackend(), options);
+    leases.grant(1n, 360);
+    leases.promote(0, NOW);
+    const laterMs = NOW + 300_000;
+    expect(leases.dueCheckpoints(laterMs, 10)).toEqual([{ id: 1n, remainingTtlSeconds: 60 }]);
+    expect(leases.renew(1n, laterMs)).toEqual({ kind: 'checkpointed' });
+    leases.checkpoint(1n, 0, true);
+    expect(leases.renew(1n, laterMs)).toEqual({ kind: 'renewed', ttlSeconds: 360 });
+  });
+
   it('come once for a lease, however often renewals have taken them back', () => {
     const leases = new Lessor(new SimBackend(), options);
     leases.promote(0, NOW);
