@@ -330,7 +330,8 @@ export class KeepAliveStream {
 }
 
 /** Counts from the request, because the server started its countdown before it responded. */
-function deadlineOf({ ttl, askedMs }: LeasePromise): number {
+/** @internal When the holder must take the lease for lost, by performance.now(). */
+export function deadlineOf({ ttl, askedMs }: LeasePromise): number {
   return askedMs + ttl * 1000 * LEASE_TRUSTED_FRACTION;
 }
 

@@ -1,6 +1,7 @@
 // A lease, which is granted on construction and later revoked, released or lost.
 
 import type { CallOptions } from '@grpc/grpc-js';
+import type { LeasePromise } from '../keep-alive.ts';
 import { castGrpcError } from './cast-error.ts';
 import { Emitter } from './emitter.ts';
 import { enumOf } from './enum.ts';
@@ -53,11 +54,12 @@ export class Lease extends Emitter<LeaseEvents> {
     this.#namespace = namespace;
     this.#client = new LeaseClient(transport);
     this.#options = laterOptions;
-    this.#id = this.#client.leaseGrant({ TTL: ttl }, grantOptions).then(({ ID }) => {
+    const askedMs = performance.now();
+    this.#id = this.#client.leaseGrant({ TTL: ttl }, grantOptions).then(({ ID, TTL }) => {
       if (transport.closed.aborted) this.release();
       if (this.revoked()) return ID;
       this.#state = LeaseState.Alive;
-      if (autoKeepAlive) this.#keepAlive(ID, ttl);
+      if (autoKeepAlive) this.#keepAlive(ID, ttl, { ttl: Number(TTL), askedMs });
       return ID;
     });
     // Handlers of 'lost' usually grant another lease, which on a closed client would never end.
@@ -120,9 +122,15 @@ export class Lease extends Emitter<LeaseEvents> {
     });
   }
 
-  #keepAlive(id: string, ttl: number): void {
+  #keepAlive(id: string, ttl: number, granted: LeasePromise): void {
     const onLost = (error: Error): void => this.#lose(error);
-    this.#renewal = new Renewal(this.#client, { id, ttlMs: ttl * 1000, events: this, onLost });
+    this.#renewal = new Renewal(this.#client, {
+      id,
+      ttlMs: ttl * 1000,
+      granted,
+      events: this,
+      onLost,
+    });
     this.#transport.closed.addEventListener('abort', this.#onClosed);
   }
 

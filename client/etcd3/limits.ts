@@ -10,8 +10,11 @@ export const STM_RETRIES = 3;
 export const LOCK_TTL_SECONDS = 30;
 export const ELECTION_TTL_SECONDS = 60;
 
-/** etcd3 reports a loss after two TTLs: a new leader extends leases, so one may outlive its TTL. */
-export const UNRENEWED_TTLS_MAX = 2;
+/**
+ * A stream that leaves a renewal unanswered for this part of the TTL is replaced, which leaves time
+ * to renew on another host. etcd3 waits for the whole TTL.
+ */
+export const SILENT_TTL_FRACTION = 0.6;
 
 /** etcd3's wait before a keep-alive stream is reopened: a fraction of the shortest TTL. */
 export const RENEWAL_RETRY_MS = 100;

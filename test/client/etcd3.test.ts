@@ -1,10 +1,11 @@
 // Goal: etcd-ts/etcd3 holds under faults, and differs from etcd3 as docs/etcd3.md says. Method: a
 // real member that is killed and restarted. A failure means lost events, two leaders or a hang.
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { InterceptingCall, type Interceptor } from '@grpc/grpc-js';
 import { ConsecutiveBreaker, ConstantBackoff, circuitBreaker, handleWhen, retry } from 'cockatiel';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import * as etcd3 from '../../client/etcd3/index.ts';
+import { Renewal } from '../../client/etcd3/renewal.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 
 const NOWHERE = '127.0.0.1:1';
@@ -150,6 +151,25 @@ it('resumes watches and renewals after a restart, and reports a lease that ran o
   await Promise.all([once(long, 'keepaliveSucceeded'), server.restart()]);
   await Promise.all([once(watcher, 'put'), client.put('w').value(2)]);
   expect(values).toEqual(['1', '2']);
+});
+
+it('reports the loss of a lease on a silent link before the lease can expire', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const silent = Object.assign(new EventEmitter(), { write: vi.fn(), cancel: vi.fn() });
+  const leaseKeepAlive = vi.fn(async () => silent);
+  const onLost = vi.fn();
+  const granted = { ttl: 10, askedMs: performance.now() };
+  const renewed = { id: '1', ttlMs: 10_000, granted, events: new EventEmitter(), onLost };
+  const renewal = new Renewal({ leaseKeepAlive }, renewed);
+  // The answer is late, and counts from the time of its request.
+  await vi.advanceTimersByTimeAsync(2000);
+  silent.emit('data', { ID: '1', TTL: '10' });
+  await vi.advanceTimersByTimeAsync(7000);
+  expect([leaseKeepAlive.mock.calls.length, onLost.mock.calls.length]).toEqual([2, 0]);
+  await vi.advanceTimersByTimeAsync(999);
+  expect(onLost).toHaveBeenCalledOnce();
+  renewal.stop();
 });
 
 it('revokes a list of permissions', async () => {
