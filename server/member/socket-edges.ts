@@ -8,6 +8,7 @@ import { readStatus } from '../cluster/member-status.ts';
 import { fetchHashKv } from '../cluster/transport/cluster-queries.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
 import { membersAt, statusAt } from '../cluster/transport/repair-survey.ts';
+import { createRepairTicket } from '../cluster/transport/repair-ticket.ts';
 import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';
 import type { Listeners, ListenOptions } from '../listen/types.ts';
 import { createAsker } from './boot/bootstrap.ts';
@@ -49,9 +50,10 @@ export async function openSocketEdges(context: EdgeContext): Promise<MemberEdges
     start: () => openTracing(config, logging),
     close: (opened) => opened?.stop(),
   });
+  const { secret, ticketDigest } = createRepairTicket();
   return {
-    repairPeers: repairPeers(() => createAsker(config, logging.logger(CALLER)).connector),
-    probeDuring: (repair, wait) => probeDuring(context, repair, wait),
+    repairPeers: repairPeers(() => createAsker(config, logging.logger(CALLER)).connector, secret),
+    probeDuring: (repair, wait) => probeDuring(context, repair, ticketDigest, wait),
     // The archive's code is loaded only if one is configured.
     openRecentLog: async (storage) => {
       if (config.archive === undefined) return undefined;
@@ -64,7 +66,7 @@ export async function openSocketEdges(context: EdgeContext): Promise<MemberEdges
 }
 
 /** Connects only when asked, since most members never need a repair. */
-function repairPeers(createConnector: () => PeerConnector): RepairPeers {
+function repairPeers(createConnector: () => PeerConnector, ticket: string): RepairPeers {
   let opened: PeerConnector | undefined;
   const connector = (): PeerConnector => {
     opened ??= createConnector();
@@ -79,7 +81,7 @@ function repairPeers(createConnector: () => PeerConnector): RepairPeers {
     members: (url, clusterId) => membersAt(connector(), url, clusterId),
     status: (url) => statusAt(connector(), url),
     copy: (url, { nodeId: localId, clusterId }, takesFiles) =>
-      fetchStoreCopy(connector(), url, { localId, clusterId, takesFiles, ...identity }),
+      fetchStoreCopy(connector(), url, { localId, clusterId, takesFiles, ...identity }, ticket),
     close: () => opened?.close(),
   };
 }

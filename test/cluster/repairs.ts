@@ -7,6 +7,7 @@ import { AlarmAction, AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { startServer } from '../../server/embed/index.ts';
 import { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
+import { invariant } from '../support/failure.ts';
 import { flipBit } from '../support/faulty-disk.ts';
 import type { Tally } from '../support/tally.ts';
 import { retried, until } from '../support/until.ts';
@@ -42,6 +43,35 @@ export async function runRepairs(tally: Tally): Promise<void> {
       }),
     );
   }
+  await tally.run('with users and a plain peer port, only a member gets the store', () =>
+    TestCluster.run({ size: 3, users: { root: 'secret' } }, withUsers),
+  );
+}
+
+async function withUsers(cluster: TestCluster) {
+  const [a, b] = cluster.members;
+  await b.client.kv.put('cold', COLD);
+  await reopen(cluster, a);
+  const { header, members } = await b.client.cluster.memberList();
+  await damage(a);
+  const headers = {
+    'x-server-version': '3.7.1',
+    'x-min-cluster-version': '3.0.0',
+    'x-etcd-cluster-id': header.clusterId.toString(16),
+    'x-server-from': members.find(({ name }) => name === a.name).id.toString(16),
+  };
+  for (const ticket of [{}, { 'x-etcd-ts-repair-ticket': 'guessed' }]) {
+    await until('the refusal of a stranger', async () => {
+      const request = { method: 'POST', headers: { ...headers, ...ticket } };
+      const response = await fetch(`${b.peerUrl}/etcd-ts/store-copy`, request);
+      invariant(response.status === 403, `a stranger got the status ${response.status}`);
+      return (await response.text()).includes('does not confirm');
+    });
+  }
+  await cluster.restart(a);
+  await a.whenLogged('repaired the store from a peer');
+  const { kvs } = await retried('a read', () => a.client.kv.get('cold', { timeoutMs: 1000 }));
+  assert.equal(String(kvs[0].value), COLD);
 }
 
 async function damage(member: TestMember) {

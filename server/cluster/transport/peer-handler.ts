@@ -30,6 +30,11 @@ export function createPeerHandler({ transport, node }: PeerHandlerDeps): PeerHan
     response.on('error', (error) => {
       logger.debug('peer connection failed', { error: error.message });
     });
+    // Only a web page sends an origin, and the peer port takes writes without any credential.
+    if (request.headers.origin !== undefined) {
+      answerError(response, 403, 'origin not allowed');
+      return;
+    }
     transport.noteFeatures(request.headers);
     route(request, response).catch((error: unknown) => {
       // Rethrow broken invariants, so that the unhandled rejection ends the process.

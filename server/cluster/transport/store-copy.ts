@@ -2,6 +2,7 @@
 // response has the body of POST /raft/snapshot: a raft message, then the database.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { TLSSocket } from 'node:tls';
 import { createMessage, MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { Snapshot } from '../../raft/types.ts';
 import { formatId, maybeParseId } from '../member.ts';
@@ -15,6 +16,7 @@ import { answerText, readAnswer } from './peer-request.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { isCompatible } from './raft-routes.ts';
+import { isTicketOf, TICKET_HEADER } from './repair-ticket.ts';
 import { readFront, remaining } from './snapshot-route.ts';
 import type { PeerNodePort } from './types.ts';
 
@@ -34,20 +36,29 @@ export async function serveStoreCopy(
 ): Promise<void> {
   if (!allowsMethod(request, response, 'POST') || !isCompatible(transport, request, response))
     return;
-  const { identity, timing, logger } = transport.context;
+  const { identity, connector, timing, logger } = transport.context;
   const to = maybeParseId(headerText(request.headers, 'x-server-from')) ?? 0n;
-  const isPeer = to !== identity.localId && node.members().some(({ id }) => id === to);
-  if (!isPeer || transport.activeSince(to) !== undefined) {
+  const peer = node.members().find(({ id }) => id === to && id !== identity.localId);
+  if (peer === undefined || transport.activeSince(to) !== undefined) {
     answerError(response, 403, 'only a member that is down may fetch the store');
     return;
   }
+  const closed = new AbortController();
+  response.once('close', () => closed.abort());
+  const isVerified =
+    !node.isAuthEnabled() ||
+    (request.socket as Partial<TLSSocket>).authorized === true ||
+    (await isTicketOf(connector, peer.peerUrls, headerText(request.headers, TICKET_HEADER)));
+  if (!isVerified) {
+    answerError(response, 403, 'the peer URL of that member does not confirm the request');
+    return;
+  }
+  if (closed.signal.aborted) return;
   // The alarm may be newer than the requester's survey, and releases before 0.4.0 ignore it.
   if ([identity.localId, 0n].some((id) => node.status().corruptIds.includes(formatId(id)))) {
     answerError(response, 503, 'this member is under a CORRUPT alarm');
     return;
   }
-  const closed = new AbortController();
-  response.once('close', () => closed.abort());
   const message = createMessage({ type: MessageType.snap, to, from: identity.localId });
   const copy = await transport.snapshots.openForSend(
     message,
@@ -85,12 +96,13 @@ export async function fetchStoreCopy(
   connector: PeerConnector,
   url: string,
   identity: Identity,
+  ticket: string,
 ): Promise<StoreCopy> {
   const request = connector.open({
     url,
     path: STORE_COPY_PATH,
     method: 'POST',
-    headers: requestHeaders(identity),
+    headers: { ...requestHeaders(identity), [TICKET_HEADER]: ticket },
     dialTimeoutMs: CLUSTER_QUESTION_MS,
   });
   request.setTimeout(DEFAULT_TIMING.snapshotSaveMs, () =>

@@ -164,6 +164,7 @@ export interface PeerNodePort {
   /** All members known here, in any order. */
   members(): readonly Member[];
   versions(): ServerVersions;
+  isAuthEnabled(): boolean;
   status(): {
     readonly appliedIndex: number;
     readonly sizeBytes: number;

@@ -68,7 +68,11 @@ export function ownStatus(
 }
 
 /** To every other request the member is down, as it is for Raft. */
-export function repairStatusServer(config: ServerConfig, repair: RepairMachine): Server {
+export function repairStatusServer(
+  config: ServerConfig,
+  repair: RepairMachine,
+  ticketDigest: string,
+): Server {
   return createServer((request, response) => {
     if (request.url !== STATUS_PATH) return void request.socket.destroy();
     const { damage, repairedMs: lastRepairMs } = repair.record;
@@ -82,6 +86,8 @@ export function repairStatusServer(config: ServerConfig, repair: RepairMachine):
       priority: config.leaderPriority,
       release: RELEASE,
     };
-    response.setHeader('Connection', 'close').end(JSON.stringify({ isHealthy: false, report }));
+    response
+      .setHeader('Connection', 'close')
+      .end(JSON.stringify({ isHealthy: false, report, ticketDigest }));
   });
 }

@@ -203,6 +203,7 @@ function createNodePort(
   return {
     members: () => membership.members(),
     status: () => ownStatus(member, isConnected),
+    isAuthEnabled: () => member.auth.isEnabled,
     versions: () => ({
       etcdserver,
       etcdcluster: membership.clusterVersion ?? 'not_decided',

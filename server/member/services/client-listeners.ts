@@ -66,6 +66,7 @@ export async function openClientListeners(
 export async function probeDuring(
   context: EdgeContext,
   repair: RepairMachine,
+  ticketDigest: string,
   wait: () => Promise<void>,
 ): Promise<void> {
   const metrics = new MetricRegistry();
@@ -90,7 +91,7 @@ export async function probeDuring(
   // Without a handler for gRPC, its connections are closed and clients move on.
   const options = clientOptions(context);
   const open = await openClientListeners(context.config, { http, metricsHttp }, options);
-  const server = repairStatusServer(context.config, repair);
+  const server = repairStatusServer(context.config, repair, ticketDigest);
   try {
     open.push(await openPeerListeners(context.config, { server }, context.logging));
     await wait();

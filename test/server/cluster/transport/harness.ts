@@ -200,6 +200,7 @@ export const idleNode: PeerNodePort = {
   members: () => [],
   status: () => ({ appliedIndex: 0, sizeBytes: 0 }),
   versions: () => ({ etcdserver: '3.7.1', etcdcluster: '3.7.0', storage: '3.7.0' }),
+  isAuthEnabled: () => false,
   promote: () => undefined,
   hashKv: () => undefined,
   renewLease: () => undefined,

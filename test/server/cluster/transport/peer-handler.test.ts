@@ -492,3 +492,9 @@ describe('questions', () => {
     expect((await ask(member, '/version')).status).toBe(200);
   });
 });
+
+it('refuses web pages', async () => {
+  const member = await TransportMember.start(1n);
+  const reply = await ask(member, '/raft', { method: 'POST', headers: { origin: 'http://site' } });
+  expect([reply.status, reply.text]).toEqual([403, 'origin not allowed\n']);
+});
