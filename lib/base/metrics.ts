@@ -147,6 +147,7 @@ export class MetricFamily {
 /** All metrics of one process. Asking twice for one name and labels gives the same series. */
 export class MetricRegistry {
   readonly #families: Map<string, MetricFamily> = new Map();
+  readonly #private: Set<string> = new Set();
   readonly #refreshers: (() => void)[] = [];
 
   counter(name: string, help: string, labels: Labels = {}): Counter {
@@ -171,14 +172,19 @@ export class MetricRegistry {
     this.#refreshers.push(refresh);
   }
 
+  /** Marks a family whose labels have the names of users or keys. */
+  markPrivate(name: string): void {
+    this.#private.add(name);
+  }
+
   /** The text exposition format, families sorted by name. */
-  print(): string {
+  print(showsPrivate = true): string {
     for (const refresh of this.#refreshers) refresh();
     let text = '';
     for (const name of [...this.#families.keys()].sort()) {
       const family = this.#families.get(name);
       if (family === undefined || family.series.size === 0) continue;
-      text += family.print();
+      if (showsPrivate || !this.#private.has(name)) text += family.print();
     }
     return text;
   }

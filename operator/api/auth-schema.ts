@@ -7,7 +7,7 @@ export const AUTH_SCHEMA: Schema = record(
   {
     enabled: flag('Enables authentication. Disabling it keeps users and roles.'),
     endRevokedStreams: flag(
-      'Ends watches when their user is deleted or loses the permission (default: status.endRevokedStreams).',
+      'Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams).',
     ),
     rootSecretRef: record(
       'A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name.',

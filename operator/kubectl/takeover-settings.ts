@@ -44,7 +44,6 @@ const FATES: Readonly<Record<EtcdSetting, Fate>> = {
   'trusted-ca-file': RESTRICTING_FIELD,
 
   // They decide who may connect, and go into options.extraArgs.
-  'auth-end-revoked-streams': RESTRICTING,
   'auth-token-ttl': RESTRICTING,
   'bcrypt-cost': RESTRICTING,
   'cipher-suites': RESTRICTING,

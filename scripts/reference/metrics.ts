@@ -71,8 +71,8 @@ async function scrape(): Promise<string> {
     },
   });
   const client = new EtcdClient({ endpoints: server.clientUrls });
-  const get = async (path: string): Promise<string> =>
-    (await fetch(`${server.clientUrls[0]}${path}`)).text();
+  const get = async (path: string, headers = {}): Promise<string> =>
+    (await fetch(`${server.clientUrls[0]}${path}`, { headers })).text();
   try {
     await client.kv.put('key', 'value');
     await client.tenants.setQuota('key', { maxKeys: 10 });
@@ -83,9 +83,11 @@ async function scrape(): Promise<string> {
       endpoints: server.clientUrls,
       credentials: { user: 'root', password: 'root' },
     });
+    // Only root sees the series of users.
+    const authorization = (await root.caller.tokens?.token()) ?? '';
     await root.tenants.settings().finally(() => root.close());
     await get('/readyz');
-    return await get('/metrics');
+    return await get('/metrics', { authorization });
   } finally {
     client.close();
     await server.stop();

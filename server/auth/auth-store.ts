@@ -44,6 +44,8 @@ const ROOT_PERMISSIONS: readonly Permission[] = [
   { permType: PermissionType.readWrite, key: new Uint8Array(0), rangeEnd: Uint8Array.of(0) },
 ];
 
+const NOBODY: ReadonlySet<string> = new Set();
+
 /** A user's effective permissions. */
 export interface Rights {
   /** The roles that it comes from. */
@@ -54,6 +56,11 @@ export interface Rights {
 }
 
 export class AuthStore implements PasswordSource {
+  /**
+   * Called after each change, before the next entry is applied. `loggedOut` has the users whose
+   * password has changed or who were deleted.
+   */
+  onChanged: (loggedOut: ReadonlySet<string>) => void = () => undefined;
   readonly #backend: Backend;
   readonly #tokens: TokenKeeper;
   #isEnabled = false;
@@ -82,6 +89,7 @@ export class AuthStore implements PasswordSource {
   /** Reloads the state from the backend. Throws AuthRecordError. */
   restore(): void {
     const wasEnabled = this.#isEnabled;
+    const formerUsers = this.#users;
     this.#users = new Map();
     for (const [, value] of this.#backend.entries('authUsers')) {
       const user = decodeUser(value);
@@ -103,6 +111,14 @@ export class AuthStore implements PasswordSource {
     }
     if (this.#isEnabled) this.#tokens.enable();
     else if (wasEnabled) this.#tokens.disable();
+    // A member that catches up by a snapshot has not applied these changes one by one.
+    const loggedOut = new Set<string>();
+    for (const { name, password } of formerUsers.values()) {
+      const user = this.#users.get(name);
+      if (user === undefined || compareBytes(user.password, password) !== 0) loggedOut.add(name);
+    }
+    for (const name of loggedOut) this.#tokens.dropUser(name);
+    this.onChanged(loggedOut);
   }
 
   /** Returns a user's permissions, or undefined for an unknown user. */
@@ -143,14 +159,15 @@ export class AuthStore implements PasswordSource {
     this.#backend.put('auth', ENABLED_KEY, Uint8Array.of(1));
     this.#isEnabled = true;
     this.#tokens.enable();
+    this.onChanged(NOBODY);
   }
 
   disable(): void {
     if (!this.#isEnabled) return;
     this.#backend.put('auth', ENABLED_KEY, Uint8Array.of(0));
-    this.#commitRevision();
     this.#isEnabled = false;
     this.#tokens.disable();
+    this.#commitRevision();
   }
 
   /**
@@ -190,16 +207,16 @@ export class AuthStore implements PasswordSource {
     this.#backend.delete('authUsers', utf8Bytes(name));
     this.#users.delete(name);
     this.#rightsOfUsers.delete(name);
-    this.#commitRevision();
     this.#tokens.dropUser(name);
+    this.#commitRevision(new Set([name]));
   }
 
   changePassword(name: string, given: GivenPassword): void {
     const user = this.#mustGetUser(name);
     const password = user.options?.noPassword === true ? EMPTY_BYTES : hashOf(given);
     this.#putUser({ ...user, password });
-    this.#commitRevision();
     this.#tokens.dropUser(name);
+    this.#commitRevision(new Set([name]));
   }
 
   grantRole(name: string, role: string): void {
@@ -324,9 +341,10 @@ export class AuthStore implements PasswordSource {
     this.#forgetRightsOf(role.name);
   }
 
-  #commitRevision(): void {
+  #commitRevision(loggedOut: ReadonlySet<string> = NOBODY): void {
     this.#revision++;
     this.#backend.put('auth', REVISION_KEY, uint64Bytes(BigInt(this.#revision)));
+    this.onChanged(loggedOut);
   }
 
   #mustGetUser(name: string): User {

@@ -70,7 +70,6 @@ export function configFields(config: ServerConfig): LogFields {
     'downgrade-check-interval': duration(config.downgradeCheckTimeMs),
     'max-learners': config.maxLearners,
     'audit-log-path': config.audit?.path ?? '',
-    'auth-end-revoked-streams': config.authEndRevokedStreams,
     'archive-url': config.archive?.url ?? '',
   };
 }

@@ -64,7 +64,6 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
     archive: readArchive(values),
     rootPassword,
     audit: readAudit(values),
-    authEndRevokedStreams: values.isOn('auth-end-revoked-streams'),
     enableV2: values.isOn('enable-v2'),
     forceNewCluster: values.isOn('force-new-cluster'),
     unsafeNoFsync: values.isOn('unsafe-no-fsync'),

@@ -241,7 +241,6 @@ export interface ServerConfig extends ConfigUrls, ConfigSecurity, SpaceConfig {
   // Auth
   /** ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE; undefined if neither is set. */
   readonly rootPassword: RootPassword | undefined;
-  readonly authEndRevokedStreams: boolean;
   /** Undefined without --audit-log-path. */
   readonly audit: AuditConfig | undefined;
 

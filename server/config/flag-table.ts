@@ -482,7 +482,7 @@ const SECURITY: readonly FlagRow[] = [
   ],
   ['self-signed-cert-validity', 'uint', '1', 'Validity of self-signed certificates in years.'],
   ['cipher-suites', 'list', '', 'TLS 1.2 cipher suites to allow, in order of preference.'],
-  ['cors', 'origins', '*', 'Allowed CORS origins (* or empty: all).'],
+  ['cors', 'origins', '', 'Origins of the web pages that may call the client port (*: all).'],
   [
     'host-whitelist',
     'set',
@@ -503,12 +503,6 @@ const AUTH: readonly FlagRow[] = [
   ['bcrypt-cost', 'uint', '10', 'bcrypt cost of password hashes, 4 to 31.'],
   ['auth-token-ttl', 'uint', '300', 'Time to live of simple tokens in seconds.'],
   // Not in etcd.
-  [
-    'auth-end-revoked-streams',
-    'bool',
-    'false',
-    'End watches and other streams when their user is deleted or loses the permission.',
-  ],
   ['audit-log-path', 'path', '', "File for the audit log, or '-' for standard output."],
   [
     'audit-policy-file',

@@ -83,7 +83,7 @@ export function parseFlagValue(flag: Flag, text: string): FlagValue {
     case 'urls':
       return text === '' ? [] : readUrls(text);
     case 'origins':
-      return text === '' || text === '*' ? ['*'] : readUrls(text).map((url) => url.text);
+      return text === '' ? [] : text.split(',').map(readOrigin);
     case 'list':
       return text === '' ? [] : text.split(',');
     case 'set':
@@ -132,6 +132,19 @@ function readUrls(text: string): readonly EndpointUrl[] {
     if (error instanceof UrlError) throw new FlagValueError(error.message, { cause: error });
     throw error;
   }
+}
+
+/** In the form in which browsers send it. etcd: requires a port, which they may leave out. */
+function readOrigin(written: string): string {
+  const text = written.trim();
+  if (text === '*') return text;
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url === undefined || url.host === '' || url.pathname.length > 1) {
+    throw new FlagValueError(
+      `${JSON.stringify(text)} is not an origin such as https://app.example`,
+    );
+  }
+  return `${url.protocol}//${url.host}`;
 }
 
 function readFeatures(text: string): string {

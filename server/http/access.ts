@@ -1,5 +1,6 @@
 // HTTP access control: the host whitelist against DNS rebinding, CORS, and rejection of client
 // certificates that the JSON gateway would ignore. etcd: server/embed/serve.go accessController.
+import { isOwnOrigin } from './own-origin.ts';
 import type { HttpOptions, HttpPorts } from './ports.ts';
 import { errorResponse } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
@@ -23,10 +24,10 @@ export class AccessControl {
 
   /** Returns an error response, or undefined if the request is allowed. */
   refuse(request: HttpRequest, path: string): HttpResponse | undefined {
-    // Browsers send no preflight for WebSockets, so a page of any origin can open one.
-    const isWebSocket = request.parts !== undefined && request.headers['upgrade'] !== undefined;
-    if (isWebSocket && !this.#isKnownOrigin(request)) {
-      return errorResponse(403, 'origin not allowed');
+    // Browsers send no preflight for a WebSocket or a POST of plain text, but always its origin.
+    // etcd: serves every origin, and only leaves out the CORS headers.
+    if (!this.#isKnownOrigin(request)) {
+      return errorResponse(403, 'origin not allowed; list it in --cors');
     }
     if (!request.secure) {
       if (this.#anyHost) return undefined;
@@ -46,10 +47,10 @@ export class AccessControl {
     return undefined;
   }
 
-  /** Clients other than browsers send no origin. */
-  #isKnownOrigin({ headers }: HttpRequest): boolean {
-    const origin = headers['origin'] ?? '';
-    return this.#anyOrigin || origin === '' || this.#options.cors.includes(origin);
+  #isKnownOrigin(request: HttpRequest): boolean {
+    const origin = request.headers['origin'] ?? '';
+    if (origin === '' || this.#anyOrigin || this.#cors.has(origin)) return true;
+    return isOwnOrigin(request, this.#options.ownNames);
   }
 
   /** The CORS headers (one shared object per origin), or undefined if the origin is not allowed. */

@@ -24,12 +24,14 @@ interface HealthRoutes {
   readonly live: HealthChecks;
   readonly ready: HealthChecks;
   readonly metrics: MetricsRoute;
+  /** Whether the caller may see the series that name users and prefixes. */
+  readonly seesNames: (request: HttpRequest) => boolean;
 }
 
 /** The handler of the client port, or of --listen-client-http-urls. */
 export function createHttpHandler(ports: HttpPorts, options: HttpOptions): HttpHandler {
   const access = new AccessControl(ports, options);
-  const routes = healthRoutes(ports);
+  const routes = healthRoutes(ports, (request) => !ports.isAuthEnabled() || ports.isRoot(request));
   const profiles = new Profiles();
   return (asked, respond) => {
     const refusal = access.refuse(asked, withoutBeta(asked.path));
@@ -64,7 +66,7 @@ export function createHttpHandler(ports: HttpPorts, options: HttpOptions): HttpH
 
 /** The handler for --listen-metrics-urls: only metrics and health, without access control. */
 export function createMetricsHandler(ports: HttpPorts): HttpHandler {
-  const routes = healthRoutes(ports);
+  const routes = healthRoutes(ports, () => true);
   return (asked, respond) => {
     const request = withCleanPath(asked);
     if ('status' in request) respond(request);
@@ -77,12 +79,13 @@ function withoutBeta(path: string): string {
   return path.startsWith('/v3beta/') ? `/v3/${path.slice('/v3beta/'.length)}` : path;
 }
 
-function healthRoutes(ports: HttpPorts): HealthRoutes {
+function healthRoutes(ports: HttpPorts, seesNames: HealthRoutes['seesNames']): HealthRoutes {
   return {
     health: new HealthRoute(ports),
     live: liveChecks(ports),
     ready: readyChecks(ports),
     metrics: new MetricsRoute(ports),
+    seesNames,
   };
 }
 
@@ -92,7 +95,7 @@ function handleHealth(routes: HealthRoutes, request: HttpRequest, respond: Respo
       routes.health.handle(request, respond);
       return true;
     case '/metrics':
-      respondCompressed(request, routes.metrics.response(), respond);
+      respondCompressed(request, routes.metrics.response(routes.seesNames(request)), respond);
       return true;
     default:
       return routes.live.handle(request, respond) || routes.ready.handle(request, respond);

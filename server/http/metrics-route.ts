@@ -30,10 +30,10 @@ export class MetricsRoute {
     );
   }
 
-  response(): HttpResponse {
+  response(showsPrivate: boolean): HttpResponse {
     this.#inFlight.set(1);
     const beside = this.#ports.collectMetrics();
-    const body = this.#ports.metrics.print() + beside;
+    const body = this.#ports.metrics.print(showsPrivate) + beside;
     this.#inFlight.set(0);
     this.#answered.inc();
     return { status: 200, headers: HEADERS, body };

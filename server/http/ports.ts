@@ -1,7 +1,7 @@
 // The dependencies of the HTTP routes, supplied by the composition root. Types only.
 import type { Logger } from '../../lib/base/logger.ts';
 import type { MetricRegistry } from '../../lib/base/metrics.ts';
-import type { HttpHandler } from './types.ts';
+import type { HttpHandler, HttpRequest } from './types.ts';
 
 /** The member's current status. */
 export interface HttpStatus {
@@ -25,6 +25,8 @@ export interface HttpPorts {
   /** Whether the leader serves reads, but has no quorum for writes. Never rejects. */
   areWritesStuck?(): Promise<boolean>;
   isAuthEnabled(): boolean;
+  /** Whether the request's token, or else its certificate, is that of a user with the root role. */
+  isRoot(request: HttpRequest): boolean;
   /** Additional values for GET /debug/vars: "cmdline" and "raft.status". */
   debugVars(): Readonly<Record<string, unknown>>;
   /** The text of /debug/requests; undefined unless --log-level is debug. */
@@ -46,6 +48,8 @@ export interface HttpOptions {
   readonly cors: readonly string[];
   /** Accepted host names over connections without TLS; "*" or none at all for any. */
   readonly hostWhitelist: readonly string[];
+  /** The host names of the member's client URLs and of the whitelist, in lower case. */
+  readonly ownNames: readonly string[];
   readonly enablePprof: boolean;
   readonly clientCertAuth: boolean;
 }

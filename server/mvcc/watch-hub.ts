@@ -145,7 +145,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
       touched.length = 0;
       this.#batch.clear();
     }
-    if (this.#held?.isFull === true) this.#deliverHeld();
+    if (this.#held?.isFull === true) this.deliverHeld();
   }
 
   /**
@@ -157,7 +157,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
     this.#mayHold = true;
     const result = write();
     this.#mayHold = false;
-    this.#deliverHeld();
+    this.deliverHeld();
     return result;
   }
 
@@ -269,7 +269,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
   /** Moves the watchers of the changed keys out of the synced group, so no place matches twice. */
   #leaveToCatchUp(changes: TxnChanges): void {
     const { main } = changes;
-    this.#deliverHeld(main - 1);
+    this.deliverHeld(main - 1);
     for (let i = 0; i < changes.count; i++) {
       this.#synced.match(changes.keyOf(i), this.#matched);
       for (const place of this.#matched.splice(0)) {
@@ -300,7 +300,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
     this.#matched.length = 0;
   }
 
-  #deliverHeld(main: number = this.#source.revision): void {
+  /** Sends the events that `together` has held so far. */
+  deliverHeld(main: number = this.#source.revision): void {
     const held = this.#held;
     if (held === undefined) return;
     for (const [place, { items }] of held.places) this.#deliver(place, held.batch, items, main);

@@ -69,7 +69,7 @@ export class WatchStream implements WatcherOwner {
     return this.#watchers.size;
   }
 
-  ranges(): Iterable<Pick<Watcher, 'key' | 'end'>> {
+  ranges(): Iterable<Pick<Watcher, 'id' | 'key' | 'end'>> {
     return this.#watchers.values();
   }
 
@@ -108,11 +108,11 @@ export class WatchStream implements WatcherOwner {
   }
 
   /** Cancels a watcher and responds. Unknown ids are ignored. */
-  cancel(watchId: bigint): void {
+  cancel(watchId: bigint, reason = ''): void {
     const watcher = this.#watchers.get(watchId);
     if (watcher === undefined) return;
     this.#remove(watcher);
-    this.#control(watchId, false, true, 0, '');
+    this.#control(watchId, false, true, 0, reason);
   }
 
   /**
@@ -144,16 +144,22 @@ export class WatchStream implements WatcherOwner {
     }
   }
 
+  /** Makes sure that clientv3 can resume the watchers on a new stream; false while some are behind. */
+  prepareResumption(): boolean {
+    if (this.#host.hasHeldEvents || this.syncedCount < this.#watchers.size) return false;
+    this.reportPositions();
+    return true;
+  }
+
   /**
-   * Makes sure that clientv3 can resume the watchers on a new stream; false while some are behind.
-   * It resumes after the last event or progress report, which may be compacted, or else at the
+   * clientv3 resumes after the last event or progress report, which may be compacted, or else at the
    * revision of the creation, whose events it has not asked for. Only such watchers get a report.
    */
-  prepareResumption(): boolean {
+  reportPositions(): void {
     const host = this.#host;
-    if (host.hasHeldEvents || this.syncedCount < this.#watchers.size) return false;
     let reads = 0;
     for (const watcher of this.#watchers.values()) {
+      if (!this.#hasSeenAll(watcher)) continue;
       const { startRevision, minRevision, id } = watcher;
       const from = startRevision === 0 ? minRevision - 1 : startRevision;
       const isUnsafe =
@@ -162,7 +168,6 @@ export class WatchStream implements WatcherOwner {
           (++reads > RESUMPTION_READS_MAX || host.mayHaveChanged(watcher, from)));
       if (isUnsafe) this.#control(id, false, false, 0, '');
     }
-    return true;
   }
 
   /** The sink has room again. */

@@ -8,17 +8,19 @@ import type { ReadRules } from '../apply/request-access.ts';
 import type { Identity } from '../auth/types.ts';
 import type { GrpcCall } from './grpc/types.ts';
 
+type Credentials = Pick<GrpcCall, 'metadata' | 'peer'>;
+
 export interface CallAccess {
   readonly rules: ReadRules;
   /**
    * Returns undefined for an anonymous call or while authentication is disabled. Throws
    * invalidAuthToken.
    */
-  identityOf(call: GrpcCall): Identity | undefined;
+  identityOf(call: Credentials): Identity | undefined;
 }
 
 /** Returns a token error instead of throwing it, for calls that validate the request first. */
-export function callerOf(access: CallAccess, call: GrpcCall): Identity | EtcdError | undefined {
+export function callerOf(access: CallAccess, call: Credentials): Identity | EtcdError | undefined {
   if (!access.rules.isEnabled) return undefined;
   try {
     return access.identityOf(call);

@@ -90,7 +90,7 @@ export function createMaintenanceService(deps: MaintenanceServiceDeps): ServiceT
           failCall(call, error);
           return;
         }
-        call.checkAccess = (identity) => access.rules.checkAdmin(identity);
+        call.guarded = { isPermitted: ({ isRoot }) => isRoot };
         const stream = new SnapshotStream(call, deps.port.storageVersion(), deps.scheduler);
         stream.start(deps.port.openSnapshot);
       },

@@ -295,6 +295,13 @@ const TABLE: Readonly<Record<MethodPath, MethodTraits>> = {
     proxy: 'forward',
     response: 'headerless',
   },
+  '/etcdtspb.Tenants/Account': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
+    learner: 'always',
+    response: 'headerless',
+  },
   '/etcdtspb.Tenants/Usage': {
     audit: 'read',
     schedule: 'other',

@@ -2,7 +2,7 @@
 // watch-events.ts encodes those with events. etcd: server/etcdserver/api/v3rpc/watch.go.
 
 import { must } from '../../lib/base/assert.ts';
-import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import {
   decodeWatchRequest,
@@ -10,14 +10,14 @@ import {
   FilterType,
   type WatchCreateRequest,
 } from '../../lib/proto/gen/rpc.ts';
-import type { Identity } from '../auth/types.ts';
+import type { Rights } from '../auth/auth-store.ts';
 import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
 import type { Replay } from '../node/watch-pump.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
-import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
+import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
 import { WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
 import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
@@ -64,7 +64,7 @@ export function createWatchService(deps: WatchServiceDeps): ServiceTable {
 const SMALLEST_KEY: Uint8Array = new Uint8Array(1);
 
 /** One client stream. */
-class WatchCall implements BidiListener, WatchSink, Replay {
+class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
   readonly #deps: WatchServiceDeps;
   readonly #sender: EventSender;
   readonly #call: BidiCall;
@@ -89,7 +89,7 @@ class WatchCall implements BidiListener, WatchSink, Replay {
     this.#stream = deps.hub.open(this);
     call.watches = this.#stream;
     deps.redirects?.addWatch(call, this.#stream);
-    call.checkAccess = (identity) => this.#checkWatchers(identity);
+    call.guarded = this;
     this.#stopProgress = deps.everyProgressInterval(() => this.#stream.progressTick());
   }
 
@@ -126,6 +126,33 @@ class WatchCall implements BidiListener, WatchSink, Replay {
   onCancelled(call: BidiCall): void {
     this.#close();
     failWith(call, 'watchCanceled');
+  }
+
+  // ---- the guard's side
+
+  isPermitted(rights: Rights): boolean {
+    return this.#forbiddenIds(rights).length === 0;
+  }
+
+  keepPermitted(rights: Rights): boolean {
+    const ids = this.#forbiddenIds(rights);
+    if (ids.length === this.#stream.watcherCount) return false;
+    const reason = goStatusText(new EtcdError('permissionDenied'));
+    for (const id of ids) this.#stream.cancel(id, reason);
+    return true;
+  }
+
+  prepareResumption(): void {
+    this.#deps.hub.deliverHeld();
+    this.#stream.reportPositions();
+  }
+
+  #forbiddenIds({ read }: Rights): bigint[] {
+    const ids: bigint[] = [];
+    for (const { id, key, end = '\0' } of this.#stream.ranges()) {
+      if (!read.covers(Buffer.from(key, 'latin1'), Buffer.from(end, 'latin1'))) ids.push(id);
+    }
+    return ids;
   }
 
   // ---- the hub's side
@@ -234,10 +261,7 @@ class WatchCall implements BidiListener, WatchSink, Replay {
     this.#noteReplay();
   }
 
-  /**
-   * etcd: permissions are checked only at creation, so a watch survives their revocation. An
-   * invalid revision is reported first.
-   */
+  /** etcd: an invalid revision is reported first. */
   #refusalOf({ key, rangeEnd, startRevision }: WatchCreateRequest): EtcdError | undefined {
     if (startRevision < 0) return undefined;
     const from = key.length === 0 ? SMALLEST_KEY : key;
@@ -245,14 +269,6 @@ class WatchCall implements BidiListener, WatchSink, Replay {
     if (isEtcdError(reader)) return reader;
     this.#share ??= this.#deps.openShare?.(this.#call, this.#stream);
     return this.#share?.refusal(from.length + rangeEnd.length);
-  }
-
-  #checkWatchers(identity: Identity): void {
-    const { rules } = this.#deps.access;
-    if (rules.isAdmin(identity)) return;
-    for (const { key, end = '\0' } of this.#stream.ranges()) {
-      rules.checkRead(identity, Buffer.from(key, 'latin1'), Buffer.from(end, 'latin1'));
-    }
   }
 
   #sendControl(response: WatchResponse): void {

@@ -17,6 +17,7 @@ import { runQuotas } from './quotas.ts';
 import { runReads } from './reads.ts';
 import { runRecovery } from './recovery.ts';
 import { runRepairs } from './repairs.ts';
+import { runRevocations } from './revocations.ts';
 import { runUsers } from './users.ts';
 import { runV2 } from './v2.ts';
 
@@ -34,6 +35,7 @@ const PARTS = {
   bulk: runBulk,
   priority: runPriority,
   users: runUsers,
+  revocations: runRevocations,
   partitions: runPartitions,
   reads: runReads,
   recovery: runRecovery,

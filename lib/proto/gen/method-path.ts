@@ -58,6 +58,7 @@ export type MethodPath =
   | '/etcdtspb.Tenants/SetQuota'
   | '/etcdtspb.Tenants/Settings'
   | '/etcdtspb.Tenants/Usage'
+  | '/etcdtspb.Tenants/Account'
   | '/etcdtspb.Top/HotKeys'
   | '/etcdtspb.Top/PrefixSizes'
   | '/etcdtspb.Top/KeyBytes'

@@ -14,6 +14,101 @@ import {
   writeUint32,
 } from '../writer.ts';
 
+export type AccountRequest = Readonly<Record<string, never>>;
+
+export function createAccountRequest(partial: Partial<AccountRequest> = {}): AccountRequest {
+  return partial as AccountRequest;
+}
+
+/** Reads a message that ends at `end`. */
+export function readAccountRequest(r: Reader, end: number): AccountRequest {
+  while (r.pos < end) {
+    const tag = r.tag();
+    r.skip(tag);
+  }
+  if (r.pos !== end) throw new DecodeError('AccountRequest: field beyond the end');
+  return {};
+}
+
+export function decodeAccountRequest(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): AccountRequest {
+  return readAccountRequest(new Reader(bytes, start, end), end);
+}
+
+export function sizeAccountRequest(_m: AccountRequest): number {
+  return 0;
+}
+
+export function writeAccountRequest(_m: AccountRequest, _out: Uint8Array, offset: number): number {
+  return offset;
+}
+
+export function encodeAccountRequest(m: AccountRequest): Uint8Array {
+  const out = allocateBytes(sizeAccountRequest(m));
+  writeAccountRequest(m, out, 0);
+  return out;
+}
+
+export interface AccountResponse {
+  readonly id: string;
+}
+
+export function createAccountResponse(partial: Partial<AccountResponse> = {}): AccountResponse {
+  return {
+    id: partial.id ?? '',
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readAccountResponse(r: Reader, end: number): AccountResponse {
+  let id = '';
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        id = r.string();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('AccountResponse: field beyond the end');
+  return { id };
+}
+
+export function decodeAccountResponse(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): AccountResponse {
+  return readAccountResponse(new Reader(bytes, start, end), end);
+}
+
+export function sizeAccountResponse(m: AccountResponse): number {
+  let size = 0;
+  if (m.id !== '') size += 1 + sizeString(m.id);
+  return size;
+}
+
+export function writeAccountResponse(m: AccountResponse, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.id !== '') {
+    out[o++] = 10;
+    o = writeString(m.id, out, o);
+  }
+  return o;
+}
+
+export function encodeAccountResponse(m: AccountResponse): Uint8Array {
+  const out = allocateBytes(sizeAccountResponse(m));
+  writeAccountResponse(m, out, 0);
+  return out;
+}
+
 export interface AccountLimits {
   readonly user: string;
   readonly role: string;

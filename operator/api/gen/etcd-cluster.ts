@@ -235,7 +235,7 @@ export interface EtcdClusterSpec {
   readonly auth?: {
     /** Enables authentication. Disabling it keeps users and roles. */
     readonly enabled?: boolean;
-    /** Ends watches when their user is deleted or loses the permission (default: status.endRevokedStreams). */
+    /** Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams). */
     readonly endRevokedStreams?: boolean;
     /** A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name. */
     readonly rootSecretRef?: {

@@ -28,7 +28,6 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['audit-log-rotation-config-json', 'text'],
   ['audit-policy', 'text'],
   ['audit-policy-file', 'text'],
-  ['auth-end-revoked-streams', 'bool'],
   ['auth-token', 'text'],
   ['auth-token-ttl', 'number'],
   ['auto-compaction-mode', 'text'],
@@ -190,7 +189,6 @@ export type EtcdSetting =
   | 'audit-log-rotation-config-json'
   | 'audit-policy'
   | 'audit-policy-file'
-  | 'auth-end-revoked-streams'
   | 'auth-token'
   | 'auth-token-ttl'
   | 'auto-compaction-mode'

@@ -84,9 +84,10 @@ async function install(
     `the snapshot is of index ${index}, its database of ${position.index}`,
   );
   lessor.restore();
+  // Before watchers catch up from the new store: their users may have lost the right to it.
+  auth.restore();
   await restoreStore(parts, builder);
   alarms.restore();
-  auth.restore();
   membership.restore();
   // The membership in a 3.5 member's database may be outdated; see v2-store-reader.ts.
   const recorded = parseV2Store(snapshot.data);

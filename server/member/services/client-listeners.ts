@@ -76,6 +76,7 @@ export async function probeDuring(
     status: () => ({ hasLeader: true, isLearner: false, alarms: [], ...versions }),
     rangeCheck: (serializable, done) => done(serializable ? undefined : new Error(DAMAGED)),
     isAuthEnabled: () => false,
+    isRoot: () => false,
     debugVars: () => ({}),
     metrics,
     recentCalls: undefined,

@@ -55,7 +55,7 @@ import { createLazyTop, type LazyTop } from './lazy-top.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
 import { auditV2, createAuditor, type OpenAudit } from './open-audit.ts';
 import { createOutageHelp } from './outage-help.ts';
-import { createTenancy, poolLimitsOf, type Tenancy } from './tenancy.ts';
+import { createTenancy, isRootRequest, poolLimitsOf, type Tenancy } from './tenancy.ts';
 import { createV2Api } from './v2-api.ts';
 
 export interface Services {
@@ -147,7 +147,7 @@ export function createServices(
   for (const table of adminServices(member, logging, { header, health, passwords, stranded }))
     register(table);
   const tenants = { settings: node.applier.tenants, reports: tenancy.reports, unsupportedMembers };
-  register(createTenantService({ ...shared, ...time, ...tenants }));
+  register(createTenantService({ ...shared, ...time, ...tenants, passwords: auth }));
   const top = createLazyTop({ ...time, store, access, kv, grpc, auth, lessor });
   register(top.table);
   grpc.register(createHealthService(health));
@@ -406,6 +406,7 @@ function createHttpPorts(
     },
     areWritesStuck,
     isAuthEnabled: () => member.auth.isEnabled,
+    isRoot: (request) => isRootRequest(member, request),
     debugVars: () => ({
       cmdline: shownArguments(process.argv),
       'raft.status': printable(member.raft.status()),
@@ -425,9 +426,13 @@ function createHttpPorts(
 }
 
 function httpOptions(config: MemberParts['config']): HttpOptions {
+  const urls = [...config.advertiseClientUrls, ...config.listenClientUrls];
   return {
     cors: config.cors,
     hostWhitelist: config.hostWhitelist,
+    ownNames: [...urls.map(({ host }) => host), ...config.hostWhitelist].map((name) =>
+      name.toLowerCase(),
+    ),
     enablePprof: config.enablePprof,
     clientCertAuth: config.clientTls.clientCertAuth,
   };

@@ -3,6 +3,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { wantsClientCertificate } from '../../../lib/base/client-certificates.ts';
 import type { ClientMemory, PoolLimits } from '../../../lib/base/client-memory.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { LOGIN_OWNER } from '../../http/gateway/call-gate.ts';
@@ -10,11 +11,13 @@ import { metadataOf, peerOf } from '../../http/gateway/call-request.ts';
 import { fileDescriptorLimit } from '../../http/proc-files.ts';
 import type { HttpRequest } from '../../http/types.ts';
 import { isV2AuthEnabled } from '../../http/v2/accounts.ts';
+import { tokenOf } from '../../identity/callers.ts';
 import {
   LONG_WATCHED_BYTES_MAX,
   SHORT_WATCHED_BYTES_MAX,
   WATCHER_BYTES,
 } from '../../mvcc/limits.ts';
+import { callerOf } from '../../rpc/access.ts';
 import { Admission, type NamedCall } from '../../rpc/tenants/admission.ts';
 import { registerTenantMetrics } from '../../rpc/tenants/tenant-metrics.ts';
 import { TenantReports } from '../../rpc/tenants/tenant-reports.ts';
@@ -48,8 +51,8 @@ export function createTenancy(member: Member, memory: () => ClientMemory, logger
     settings,
     memory,
     nameOf: access.nameOf,
+    hasToken: (call) => tokenOf(call) !== undefined,
     queuedBytesMax: poolLimitsOf(config).requests,
-    endsStreams: config.authEndRevokedStreams,
   });
   const reports = new TenantReports(auth, settings, admission.users);
   registerTenantMetrics(registry, reports);
@@ -92,6 +95,17 @@ export function poolLimitsOf(config: Member['config']): Required<PoolLimits> {
 export function asCall(request: HttpRequest): NamedCall {
   const fields = metadataOf(request.headers);
   return { peer: peerOf(request), metadata: (name) => fields.find(([key]) => key === name)?.[1] };
+}
+
+/** Unlike the gateway, it accepts a certificate, since a scraper cannot log in. */
+export function isRootRequest({ auth, access, config }: Member, request: HttpRequest): boolean {
+  const call = asCall(request);
+  const certified = config.clientTls.clientCertAuth ? (request.clientCommonName ?? '') : '';
+  if (tokenOf(call) === undefined) return auth.rightsOf(certified)?.isRoot === true;
+  const identity = callerOf(access, call);
+  return (
+    !isEtcdError(identity) && identity?.revision === auth.revision && access.rules.isAdmin(identity)
+  );
 }
 
 export function warnOfBypasses({ auth, config, v2 }: Member, logger: Logger): void {

@@ -13,6 +13,7 @@ import type { Logging } from '../../log/logging.ts';
 import { GrpcServer, type GrpcServerOptions } from '../../rpc/grpc/grpc-server.ts';
 import { createHealthService, HealthState } from '../../rpc/health-service.ts';
 import { CACHE_AGE_MS_MAX, CACHE_BYTES_MAX, CACHE_ENTRIES_MAX } from '../limits.ts';
+import { Accounts } from './accounts.ts';
 import { createPassedOn } from './forwarded-methods.ts';
 import { createProxyHttp } from './http.ts';
 import { createKvProxy } from './kv-service.ts';
@@ -82,7 +83,8 @@ export function createGrpcProxy(options: GrpcProxyOptions): GrpcProxy {
       leasing,
     }),
   );
-  grpc.register(createWatchProxy(new WatchGroups({ client, metrics, keySpace, wait }), keySpace));
+  const groups = new WatchGroups({ client, metrics, keySpace, wait });
+  grpc.register(createWatchProxy({ groups, accounts: new Accounts(client.caller), keySpace }));
   grpc.register(createPassedOn(upstream, keySpace));
   grpc.register(createMemberList(upstream, advertised, () => registration?.entries ?? []));
   grpc.register(createHealthService(new HealthState()));

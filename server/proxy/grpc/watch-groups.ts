@@ -1,5 +1,5 @@
 // Groups client watchers onto shared upstream watches. Watchers share a watch if they have the same
-// range, each has read permission, and none would miss an event. etcd:
+// range and account, each has read permission, and none would miss an event. etcd:
 // server/proxy/grpcproxy/watch_ranges.go, watch_broadcasts.go.
 import type { EtcdClient } from '../../../client/client.ts';
 import type { CallFailure } from '../../../client/client-error.ts';
@@ -17,6 +17,8 @@ export interface PlacedWatcher extends Receiver {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
   readonly token: string;
+  /** See accounts.ts. */
+  readonly account: string;
   /** The first revision it has not seen, or 0 for future events only. */
   readonly nextRevision: number;
   readonly isClosed: boolean;
@@ -50,7 +52,8 @@ export class WatchGroups {
 
   /** Attaches a watcher to an existing watch or opens a new one. */
   async place(watcher: PlacedWatcher, isRetry = false): Promise<void> {
-    const group = `${watcher.key.length} ${latin1(watcher.key)}${latin1(watcher.rangeEnd)}`;
+    const { account, key, rangeEnd } = watcher;
+    const group = `${account.length} ${key.length} ${account}${latin1(key)}${latin1(rangeEnd)}`;
     // Watchers created concurrently wait for the first one and join its watch.
     const opening = this.#groups.get(group)?.openings.get(watcher.nextRevision);
     if (opening !== undefined) await opening.settled;

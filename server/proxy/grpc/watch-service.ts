@@ -1,9 +1,11 @@
 // The proxy's Watch service. Each client stream has its own watchers and IDs, backed by shared
 // upstream watches. etcd: server/proxy/grpcproxy/watch.go, watcher.go.
+import { TOKEN_REFUSALS } from '../../../client/caller.ts';
 import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
 import { WatchCanceledError } from '../../../client/watch.ts';
 import { concatBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { GrpcStatus, isEtcdError } from '../../../lib/base/errors.ts';
 import { type Event, EventType } from '../../../lib/proto/gen/kv.ts';
 import {
   createWatchResponse,
@@ -16,19 +18,20 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import type { BidiCall, BidiListener, ServiceTable } from '../../rpc/grpc/types.ts';
 import { WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
+import type { Accounts } from './accounts.ts';
 import { encodeEvents, NO_WATCH_ID, type SharedBatch } from './shared-watch.ts';
 import { failFrom, tokenOf } from './upstream.ts';
 import type { PlacedWatcher, WatchGroups } from './watch-groups.ts';
 
-export function createWatchProxy(
-  groups: WatchGroups,
-  keySpace: KeySpace | undefined,
-): ServiceTable {
+export interface WatchProxyDeps {
+  readonly groups: WatchGroups;
+  readonly accounts: Accounts;
+  readonly keySpace: KeySpace | undefined;
+}
+
+export function createWatchProxy(deps: WatchProxyDeps): ServiceTable {
   return {
-    '/etcdserverpb.Watch/Watch': {
-      kind: 'bidi',
-      open: (call) => new WatchProxyCall(call, groups, keySpace),
-    },
+    '/etcdserverpb.Watch/Watch': { kind: 'bidi', open: (call) => new WatchProxyCall(call, deps) },
   };
 }
 
@@ -42,11 +45,19 @@ class WatchProxyCall implements BidiListener {
   readonly #behind: Set<ClientWatcher> = new Set();
   #nextId = 0n;
   #isHeld = false;
+  #account = '';
 
-  constructor(call: BidiCall, groups: WatchGroups, keySpace: KeySpace | undefined) {
+  constructor(call: BidiCall, { groups, accounts, keySpace }: WatchProxyDeps) {
     this.#call = call;
     this.#groups = groups;
     this.#keySpace = keySpace;
+    const token = tokenOf(call);
+    if (token === '') return;
+    call.pause();
+    void accounts.of(token).then((account) => {
+      this.#account = account;
+      call.resume();
+    });
   }
 
   onMessage(call: BidiCall, message: Uint8Array): void {
@@ -86,9 +97,27 @@ class WatchProxyCall implements BidiListener {
 
   /** A watcher has seen everything up to the revision of `header`. */
   onProgress(watcher: ClientWatcher, header: ResponseHeader): void {
-    if (this.#behind.delete(watcher) && this.#behind.size === 0) {
-      this.send({ header, watchId: NO_WATCH_ID });
+    if (!this.#behind.delete(watcher) || this.#behind.size > 0) return;
+    // The shared watches may be on several upstream streams, so the hindmost sets the revision.
+    const watchers = [...this.#watchers.values()];
+    let { revision } = header;
+    for (const { nextRevision } of watchers) {
+      if (nextRevision > 0) revision = Math.min(revision, nextRevision - 1);
     }
+    // Clients resume after that revision, so it must not precede an event that they have.
+    if (revision > 0 && watchers.every(({ toldRevision }) => toldRevision <= revision)) {
+      this.send({ header: { ...header, revision }, watchId: NO_WATCH_ID });
+    } else for (const each of watchers) each.reportPosition();
+  }
+
+  /** After this status a client logs in, and resumes its watches if it still may. */
+  askForLogin(): void {
+    // The client's point of resumption may be compacted by now.
+    for (const watcher of this.#watchers.values()) {
+      if (watcher.toldRevision < watcher.passedRevision) watcher.reportPosition();
+    }
+    this.#call.fail(GrpcStatus.unavailable, 'grpc-proxy: this stream has no valid token any more');
+    this.#close();
   }
 
   remove(watcher: ClientWatcher): void {
@@ -109,7 +138,8 @@ class WatchProxyCall implements BidiListener {
     const range =
       this.#keySpace === undefined ? fromFirstKey(request) : this.#keySpace.range(request);
     const id = watchId === 0n ? this.#freeId() : watchId;
-    const watcher = new ClientWatcher(this, id, { ...range, token: tokenOf(this.#call) });
+    const caller = { token: tokenOf(this.#call), account: this.#account };
+    const watcher = new ClientWatcher(this, id, { ...range, ...caller });
     this.#watchers.set(id, watcher);
     if (!this.#isHeld) void this.#groups.place(watcher);
   }
@@ -158,9 +188,14 @@ class ClientWatcher implements PlacedWatcher {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
   readonly token: string;
+  readonly account: string;
   isClosed = false;
   /** The header of the last response. */
   header: ResponseHeader | undefined = undefined;
+  /** The revision of the last event or progress of its shared watch; 0 before the first. */
+  passedRevision = 0;
+  /** The revision of the last event or progress that was sent for it; 0 before the first. */
+  toldRevision = 0;
   readonly #stream: WatchProxyCall;
   readonly #request: WatchCreateRequest;
   #nextRevision: number;
@@ -169,7 +204,7 @@ class ClientWatcher implements PlacedWatcher {
   constructor(
     stream: WatchProxyCall,
     id: bigint,
-    request: WatchCreateRequest & { readonly token: string },
+    request: WatchCreateRequest & Pick<PlacedWatcher, 'token' | 'account'>,
   ) {
     this.#stream = stream;
     this.#request = request;
@@ -177,6 +212,7 @@ class ClientWatcher implements PlacedWatcher {
     this.key = request.key;
     this.rangeEnd = request.rangeEnd;
     this.token = request.token;
+    this.account = request.account;
     this.#nextRevision = request.startRevision;
   }
 
@@ -202,12 +238,27 @@ class ClientWatcher implements PlacedWatcher {
     const wanted = events.filter((event) => this.#wants(event));
     const reached = events.at(-1)?.kv?.modRevision ?? 0;
     this.#nextRevision = Math.max(this.#nextRevision, reached + 1);
+    this.passedRevision = Math.max(this.passedRevision, reached);
     if (wanted.length === 0) return;
+    this.toldRevision = wanted.at(-1)?.kv?.modRevision ?? 0;
     const isAll = wanted.length === events.length;
     this.#send(header, {}, isAll ? batch.encoded(prevKv) : encodeEvents(wanted, prevKv));
   }
 
+  /** A report of progress for this watcher alone. */
+  reportPosition(): void {
+    const { header, passedRevision: revision } = this;
+    if (header === undefined || revision === 0) return;
+    this.toldRevision = revision;
+    this.#send({ ...header, revision }, {});
+  }
+
   fail(failure: CallFailure): void {
+    const reason = failure instanceof WatchCanceledError ? failure.reason : failure;
+    if (this.#isCreated && isEtcdError(reason) && TOKEN_REFUSALS.has(reason.code)) {
+      this.#stream.askForLogin();
+      return;
+    }
     this.isClosed = true;
     this.#stream.remove(this);
     const response = failure instanceof WatchCanceledError ? failure.response : undefined;
@@ -224,7 +275,11 @@ class ClientWatcher implements PlacedWatcher {
   #takeProgress(header: ResponseHeader | undefined): void {
     if (header === undefined || header.revision + 1 < this.#nextRevision) return;
     this.#nextRevision = header.revision + 1;
-    if (this.#request.progressNotify) this.#send(header, {});
+    this.passedRevision = header.revision;
+    if (this.#request.progressNotify) {
+      this.toldRevision = header.revision;
+      this.#send(header, {});
+    }
     this.#stream.onProgress(this, header);
   }
 

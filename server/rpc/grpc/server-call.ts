@@ -91,7 +91,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   workMs = 0;
   account: CallAccount | undefined = undefined;
   record: CallRecord | undefined = undefined;
-  checkAccess: GrpcCall['checkAccess'] = undefined;
+  guarded: GrpcCall['guarded'] = undefined;
   #cost = 0;
   protected upload: Upload | undefined = undefined;
   /** The memory reserved for the next message. */

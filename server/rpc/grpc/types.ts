@@ -4,6 +4,7 @@
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Hold } from '../../../lib/base/memory-pool.ts';
+import type { Rights } from '../../auth/auth-store.ts';
 
 /** The remote end of a connection. One object per connection. */
 export interface GrpcPeer {
@@ -110,10 +111,8 @@ export interface GrpcCall {
    */
   charge(account: CallAccount, cost: number): void;
   record: CallRecord | undefined;
-  /** Set by a stream's handler: throws EtcdError unless the user may still have the stream. */
-  checkAccess:
-    | ((identity: { readonly name: string; readonly revision: number }) => void)
-    | undefined;
+  /** Set by the handler of a stream that needs a permission for as long as it lasts. */
+  guarded: GuardedStream | undefined;
   /**
    * First value of a request metadata field, name in lower case. Binary fields (-bin) are base64
    * text here.
@@ -331,3 +330,12 @@ export type Interceptor = (call: AnyCall) => boolean;
 
 /** Runs after every call: request duration metrics, slow request warnings. */
 export type FinishObserver = (call: AnyCall, status: GrpcStatusCode) => void;
+
+/** How a stream answers a change of its user's permissions. The root role is never asked about. */
+export interface GuardedStream {
+  isPermitted(rights: Rights): boolean;
+  /** Ends the parts that are not permitted. Does nothing and returns false if none would be left. */
+  keepPermitted?(rights: Rights): boolean;
+  /** Tells the client where to resume, before the stream is ended. */
+  prepareResumption?(): void;
+}

@@ -36,7 +36,8 @@ export class LeaderObserver implements ServerStreamListener, WatchListener {
       return;
     }
     this.#call.listener = this;
-    this.#call.checkAccess = (identity) => store.checkRead(identity, this.#queue);
+    const { key, rangeEnd } = this.#queue;
+    this.#call.guarded = { isPermitted: ({ read }) => read.covers(key, rangeEnd) };
     store.readLinearizable(frontRequest(this.#queue), this.#call, this.#onFront);
   }
 

@@ -143,11 +143,6 @@ export class LocalStore {
     this.#deps.reader.range(request, onRead, undefined, caller);
   }
 
-  /** Throws EtcdError. */
-  checkRead(identity: Identity, { key, rangeEnd }: Pick<KeyWatch, 'key' | 'rangeEnd'>): void {
-    this.#deps.access.rules.checkRead(identity, key, rangeEnd);
-  }
-
   /** Runs `task` in the next turn. Reactions to watch events must be deferred this way. */
   soon(task: () => void): void {
     this.#deps.scheduler.soon(task);

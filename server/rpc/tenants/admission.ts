@@ -23,12 +23,12 @@ export interface AdmissionDeps {
   readonly auth: AuthStore;
   readonly settings: TenantStore;
   readonly nameOf: (call: NamedCall) => string;
+  readonly hasToken: (call: NamedCall) => boolean;
   readonly memory: () => ClientMemory;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   /** The limit on the bytes in all users' queues together. */
   readonly queuedBytesMax: number;
-  readonly endsStreams: boolean;
   readonly onRootCall: (remoteAddress: string) => void;
 }
 
@@ -37,20 +37,19 @@ export class Admission {
   readonly #addresses: Map<string, Tenant> = new Map();
   readonly #deps: AdmissionDeps;
   readonly #fair: FairScheduler;
-  readonly #guard: StreamGuard | undefined;
+  readonly #guard: StreamGuard;
   readonly #anonymous: MemoryPool;
   #generation = 0;
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
     this.#fair = new FairScheduler(deps, deps.queuedBytesMax);
-    this.#guard = deps.endsStreams ? new StreamGuard(deps.auth, deps.nameOf) : undefined;
+    this.#guard = new StreamGuard(deps);
     const soon = (task: () => void): void => deps.scheduler.soon(task);
     const limitBytes = ANONYMOUS_BODY_BYTES_MAX;
     this.#anonymous = new MemoryPool({ limitBytes, eviction: 'overflow', soon });
     deps.settings.onAccountsChanged = () => {
       this.#generation++;
-      this.#guard?.check();
     };
     deps.scheduler.every(SWEEP_INTERVAL_MS, () => this.#sweep());
   }
@@ -127,12 +126,15 @@ export class Admission {
     const { auth, nameOf, clock } = this.#deps;
     const open: BidiMethod['open'] = (call) => {
       const listener = method.open(call);
-      this.#guard?.add(call);
+      this.#guard.add(call);
       let tenant: Tenant | undefined;
       return {
         onMessage: (_, message) => {
           // Not when the stream opens: this member may learn the token later.
-          if (auth.isEnabled) tenant ??= this.ofUser(nameOf(call));
+          if (auth.isEnabled && tenant === undefined) {
+            tenant = this.ofUser(nameOf(call));
+            this.#guard.add(call, tenant?.user);
+          }
           if (tenant !== undefined) {
             call.charge(tenant, 0);
             tenant.requests++;
@@ -169,6 +171,6 @@ export class Admission {
     for (const [user, { watchers }] of this.users) {
       if (watchers === 0 && this.#deps.auth.rightsOf(user) === undefined) this.users.delete(user);
     }
-    this.#guard?.sweep();
+    this.#guard.sweep();
   }
 }

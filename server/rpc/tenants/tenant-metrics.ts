@@ -25,6 +25,8 @@ const QUOTA_SERIES = [
 ] as const;
 
 export function registerTenantMetrics(registry: MetricRegistry, reports: TenantReports): void {
+  for (const [, , name] of USER_SERIES) registry.markPrivate(name);
+  for (const [, name] of QUOTA_SERIES) registry.markPrivate(name);
   const printed: [name: string, labels: Labels][] = [];
   let before = new Map<string, number>();
   const recent = ({ user, requests }: UserUsage): number => requests - (before.get(user) ?? 0);

@@ -1,5 +1,6 @@
 // The Tenants service: root sets limits and quotas, and every user can see its own.
 
+import { createHash } from 'node:crypto';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
@@ -7,6 +8,7 @@ import {
   decodeAccountLimits,
   decodePrefixQuota,
   decodeTenantQuery,
+  encodeAccountResponse,
   encodeTenantChange,
   encodeTenantSettingsResponse,
   encodeTenantUsageResponse,
@@ -14,6 +16,7 @@ import {
 } from '../../../lib/proto/gen/tenants.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { TenantStore } from '../../apply/tenant-store.ts';
+import type { PasswordSource } from '../../auth/types.ts';
 import type { Proposer } from '../../node/api.ts';
 import { type CallAccess, requireAdmin, requireUser } from '../access.ts';
 import type { ServiceTable, UnaryCall } from '../grpc/types.ts';
@@ -24,6 +27,7 @@ import type { TenantReports } from './tenant-reports.ts';
 export interface TenantServiceDeps {
   readonly proposer: Proposer;
   readonly access: CallAccess;
+  readonly passwords: PasswordSource;
   readonly settings: TenantStore;
   readonly reports: TenantReports;
   readonly scheduler: Scheduler;
@@ -47,7 +51,20 @@ export function createTenantService(deps: TenantServiceDeps): ServiceTable {
       const users = deps.reports.usage(queriedUser(deps, call));
       call.respondBytes(encodeTenantUsageResponse({ users }));
     }),
+    '/etcdtspb.Tenants/Account': unary((call) => {
+      call.respondBytes(encodeAccountResponse({ id: accountIdOf(deps, call) }));
+    }),
   };
+}
+
+/** The salt in the password's hash makes the ID tell nothing about the name or the password. */
+function accountIdOf({ access, passwords }: TenantServiceDeps, call: UnaryCall): string {
+  const identity = requireUser(access, call);
+  if (identity === undefined) return '';
+  const { hash, revision } = passwords.passwordOf(identity.name);
+  // A JWT of another revision may belong to another password.
+  if (identity.revision !== revision) throw new EtcdError('authOldRevision');
+  return createHash('sha256').update(`${hash} ${identity.name}`).digest('base64');
 }
 
 function whenCurrent({ proposer }: TenantServiceDeps, call: UnaryCall, act: () => void): void {

@@ -56,7 +56,7 @@ export class SimServer {
       clock: time,
       scheduler: time,
       queuedBytesMax: BUDGET.requestBytes,
-      endsStreams: false,
+      hasToken: () => false,
       onRootCall: () => undefined,
     });
     this.grpc = new GrpcServer({

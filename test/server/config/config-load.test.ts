@@ -65,7 +65,7 @@ describe('defaults', () => {
       log: { level: 'info', format: 'json', outputs: ['stderr'] },
       tlsMinVersion: 'TLS1.2',
       tlsMaxVersion: 'TLS1.3',
-      cors: ['*'],
+      cors: [],
       features: { fastLeaseKeepAlive: true, leaseCheckpoint: false },
     });
   });
@@ -342,7 +342,7 @@ describe('environment', () => {
   it('sets flags, and says so', () => {
     const environment = { ETCD_NAME: 'e', ETCD_ELECTION_TIMEOUT: '2000', ETCD_CORS: '', PATH: '/' };
     const outcome = load([], { environment });
-    expect(configOf(outcome)).toMatchObject({ name: 'e', electionTimeoutMs: 2000, cors: ['*'] });
+    expect(configOf(outcome)).toMatchObject({ name: 'e', electionTimeoutMs: 2000, cors: [] });
     expect(outcome.notes[0]).toMatchObject({
       message: 'recognized and used environment variable',
       fields: { 'variable-name': 'ETCD_NAME', 'variable-value': 'e' },

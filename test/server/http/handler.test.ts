@@ -24,6 +24,7 @@ const HEALTHY: HttpStatus = {
 const OPEN: HttpOptions = {
   cors: ['*'],
   hostWhitelist: ['*'],
+  ownNames: ['member.example'],
   enablePprof: false,
   clientCertAuth: false,
 };
@@ -54,6 +55,7 @@ function ports(): HttpPorts {
     rangeCheck: (serializable, done) =>
       done(serializable ? readErrors.serializable : readErrors.linearizable),
     isAuthEnabled: () => isAuthEnabled,
+    isRoot: () => false,
     debugVars: () => ({ cmdline: ['etcd'], 'raft.status': { id: 'ff' } }),
     metrics,
     collectMetrics: () => '# beside\n',
@@ -305,7 +307,7 @@ describe('other routes', () => {
 });
 
 describe('access', () => {
-  it('allows any origin by default, and answers OPTIONS', () => {
+  it('allows any origin with *, and answers OPTIONS', () => {
     const response = ask('/health', { method: 'OPTIONS' });
     expect(response.status).toBe(200);
     expect(response.headers['access-control-allow-origin']).toBe('*');
@@ -319,15 +321,28 @@ describe('access', () => {
     expect(bad.headers['access-control-allow-origin']).toBeUndefined();
   });
 
-  it('refuses WebSockets of pages with other origins', () => {
-    const parts = { next: () => undefined };
-    const open = (origin: string): number =>
-      ask('/health', { parts, headers: { host: 'x', upgrade: 'websocket', origin } }).status;
-    expect(open('http://b')).toBe(200);
+  const SOCKET = { upgrade: 'websocket' };
+  const PAGE = { ...SOCKET, 'user-agent': 'Mozilla/5.0' };
+  const [LOCAL, REMOTE] = ['127.0.0.1:5', '10.0.0.2:5'];
+  it.each([
+    [200, '', 'x:1', {}, LOCAL],
+    [200, 'http://a', 'x:1', PAGE, LOCAL],
+    [403, 'http://b', 'x:1', {}, LOCAL],
+    [403, 'null', '127.0.0.1:1', {}, LOCAL],
+    [403, 'http://127.0.0.1:3000', '127.0.0.1:1', PAGE, LOCAL],
+    [200, 'http://127.0.0.1:1', '127.0.0.1:1', SOCKET, LOCAL],
+    [200, 'ws://[::1]:1', '[::1]:1', SOCKET, '[::1]:5'],
+    [200, 'http://localhost:80', 'localhost', SOCKET, LOCAL],
+    [200, 'http://Member.example:1', 'member.example:1', SOCKET, LOCAL],
+    [200, 'http://service:1', 'service:1', SOCKET, REMOTE],
+    [403, 'http://site:1', 'site:1', SOCKET, LOCAL],
+    [403, 'http://site:1', 'site:1', SOCKET, '[::1]:5'],
+    [403, 'http://site:1', 'site:1', PAGE, REMOTE],
+    [403, 'http://site:1', 'site:1', {}, REMOTE],
+  ])('answers %i to the origin %j at %s, with %j from %s', (code, origin, host, more, from) => {
     options = { ...OPEN, cors: ['http://a'] };
-    expect(open('http://a')).toBe(200);
-    expect(open('http://b')).toBe(403);
-    expect(open('')).toBe(200);
+    const headers = { origin, host, ...more };
+    expect(ask('/health', { headers, remoteAddress: from }).status).toBe(code);
   });
 
   it('refuses unknown host names without TLS', () => {

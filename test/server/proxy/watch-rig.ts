@@ -88,6 +88,7 @@ export class Member {
   readonly key: Uint8Array;
   readonly rangeEnd = EMPTY_BYTES;
   readonly token: string;
+  readonly account = '';
   readonly told: string[] = [];
   nextRevision: number;
   isClosed = false;

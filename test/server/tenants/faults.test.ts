@@ -155,36 +155,6 @@ it('keeps refused writes out of the raft log', async () => {
   expect(await index()).toBe(before);
 });
 
-it.each([
-  [true, 'userDelete', 'permission denied'],
-  [true, 'roleDelete', 'permission denied'],
-  [false, 'userDelete', '"events"'],
-])(
-  'with --auth-end-revoked-streams=%s, a watch after %s gets %s',
-  async (isOn, change, expected) => {
-    const { etcd, root, login } = await sharedEtcd({ 'auth-end-revoked-streams': isOn });
-    const watch = async (user: string) => {
-      const seen = { text: '' };
-      rawConnection(etcd.url)('/v3/watch', {
-        'content-type': 'application/json',
-        authorization: await login(user),
-      })
-        .on('data', (part) => {
-          seen.text += part;
-        })
-        .end(JSON.stringify({ create_request: { key: b64(`/${user}/a`) } }));
-      await expect.poll(() => seen.text).toContain('"created":true');
-      return seen;
-    };
-    const [revoked, other] = [await watch('noisy'), await watch('quiet')];
-    await root.auth[change]('noisy');
-    for (const key of ['/noisy/a', '/quiet/a']) await root.kv.put(key, '');
-    await expect.poll(() => revoked.text).toContain(expected);
-    expect(revoked.text.includes('"events"')).toBe(!isOn);
-    await expect.poll(() => other.text).toContain('"events"');
-  },
-);
-
 it('warns at start of the ways around users', async () => {
   const { etcd, log } = await sharedEtcd({ 'enable-v2': true });
   expect(log.join()).not.toContain('authentication is enabled, but');

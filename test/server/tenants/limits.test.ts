@@ -2,7 +2,13 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { startCluster } from '../../../server/testing/start.ts';
+import { freePort } from '../../support/free-ports.ts';
 import { b64, failuresOf, rawConnection, sharedEtcd } from './shared-etcd.ts';
+
+async function scrape(url: string, token?: string) {
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  return await (await fetch(`${url}/metrics`, { headers })).text();
+}
 
 it('limits the rates of one user and names the limit', async () => {
   const { etcd, root, noisy, quiet, post, login } = await sharedEtcd();
@@ -17,7 +23,7 @@ it('limits the rates of one user and names the limit', async () => {
     'etcdserver: limit exceeded: user "noisy" is limited to 2 requests per second',
   ]);
   expect(await failuresOf(150, () => quiet.kv.put('/quiet/a', ''))).toEqual([]);
-  const metrics = await (await fetch(`${etcd.url}/metrics`)).text();
+  const metrics = await scrape(etcd.url, await login('root'));
   expect(metrics).toContain(`etcd_tenant_refused_total{user="noisy"} ${refusals.length}\n`);
 
   // The user's own limit replaces the role's, and responses count as bytes.
@@ -99,12 +105,29 @@ it('lets only root change settings, and shows a user only its own', async () => 
 });
 
 it('gives series to the hundred fullest quotas', async () => {
-  const { etcd, root } = await sharedEtcd();
+  const { etcd, root, login } = await sharedEtcd();
   await failuresOf(120, (i) => root.tenants.setQuota(`/${i}/`, { maxKeys: 2 }));
   await root.kv.put('/99/a', '');
-  const metrics = await (await fetch(`${etcd.url}/metrics`)).text();
+  const metrics = await scrape(etcd.url, await login('root'));
   expect(metrics.match(/^etcd_quota_used_keys/gm)).toHaveLength(100);
   expect(metrics).toContain('etcd_quota_used_keys{prefix="/99/"} 1\n');
+});
+
+it('shows the names of users and prefixes only to root, and on the metrics URLs', async () => {
+  const metricsUrl = `http://127.0.0.1:${await freePort()}`;
+  const { etcd, root, noisy, login } = await sharedEtcd({ 'listen-metrics-urls': metricsUrl });
+  await root.tenants.setQuota('/noisy/', { maxKeys: 2 });
+  await noisy.kv.put('/noisy/a', '');
+  for (const token of [undefined, 'wrong.1', await login('quiet')]) {
+    const page = await scrape(etcd.url, token);
+    expect([page.includes('etcd_server_has_leader'), page.includes('noisy')]).toEqual([
+      true,
+      false,
+    ]);
+  }
+  for (const page of [await scrape(metricsUrl), await scrape(etcd.url, await login('root'))]) {
+    expect(page).toMatch(/prefix="\/noisy\/".*user="noisy"/s);
+  }
 });
 
 it('keeps a quota exact when writers race on all members and the leader dies', async () => {
