@@ -158,7 +158,7 @@ export class Caller {
     request: Request,
     options: StreamOptions = {},
   ): Promise<OpenStream<ClientReadableStream<Response>>> {
-    const prepared = await this.#prepareStream(options);
+    const prepared = await this.#prepareStream(method.path, options);
     const { connection, context } = prepared;
     return openStream(connection.serverStream(method, request, context), prepared);
   }
@@ -211,7 +211,7 @@ export class Caller {
     method: Method<Request, Response>,
     options: StreamOptions = {},
   ): Promise<OpenStream<ClientDuplexStream<Request, Response>>> {
-    const prepared = await this.#prepareStream(options);
+    const prepared = await this.#prepareStream(method.path, options);
     const { connection, context } = prepared;
     return openStream(connection.bidiStream(method, context), prepared);
   }
@@ -231,13 +231,13 @@ export class Caller {
     return isUnavailable(failure) && count <= this.pool.endpoints.length;
   }
 
-  async #prepareStream(options: StreamOptions): Promise<PreparedStream> {
+  async #prepareStream(path: string, options: StreamOptions): Promise<PreparedStream> {
     const deadlineMs = Date.now() + (options.timeoutMs ?? Number.POSITIVE_INFINITY);
     const { signal } = options;
     const context = await this.#context(deadlineMs, options);
     const pick = { deadlineMs, dialTimeoutMs: this.#timeouts.dialTimeoutMs, signal };
     if (options.endpoint === undefined) {
-      return { connection: await this.pool.pick(pick), context, giveBack: undefined };
+      return { connection: await this.pool.pick(pick, path), context, giveBack: undefined };
     }
     const { connection, giveBack } = this.pool.borrow(options.endpoint);
     try {
@@ -250,7 +250,7 @@ export class Caller {
   }
 
   async #repeat<Response>(
-    method: { readonly repeatable: boolean },
+    method: { readonly path: string; readonly repeatable: boolean },
     options: CallOptions,
     attempt: (
       connection: Connection,
@@ -266,7 +266,7 @@ export class Caller {
     let tokenRenewed = false;
     for (let count = 1; ; count++) {
       const context = await this.#context(deadlineMs, options, search.requireLeader);
-      const connection = await this.pool.pick({ deadlineMs, dialTimeoutMs, signal });
+      const connection = await this.pool.pick({ deadlineMs, dialTimeoutMs, signal }, method.path);
       // A response so large that it delays the probes must not be abandoned on every member.
       const forRead = count === 1 ? 'silent' : 'leaderless';
       const monitored: MonitoredCall = {

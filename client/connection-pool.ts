@@ -31,6 +31,8 @@ export class ConnectionPool {
   readonly #waiters: Set<() => void>;
   #connections: readonly Connection[];
   #next: number;
+  /** By method. Otherwise a repeated sequence of calls can put all watches on one member. */
+  readonly #nextOf: Map<string, number> = new Map();
   #closed: boolean;
 
   constructor(endpoints: readonly string[], options: ConnectionOptions) {
@@ -81,18 +83,18 @@ export class ConnectionPool {
   }
 
   /** Returns a connected member. Throws if none connects in time. */
-  async pick(options: PickOptions): Promise<Connection> {
+  async pick(options: PickOptions, path = ''): Promise<Connection> {
     const giveUpMs = Math.min(options.deadlineMs, Date.now() + options.dialTimeoutMs);
     for (;;) {
       if (this.#closed) throw closed();
-      const connection = this.#rotate();
+      const connection = this.#rotate(path);
       if (connection !== undefined) return connection;
       if (this.#connections.every((one) => one.isImpossible)) {
         throw notConnected(this.#connections);
       }
       for (const one of this.#connections) one.connect();
       await this.#change(giveUpMs, options.signal);
-      if (Date.now() >= giveUpMs && this.#rotate() === undefined) {
+      if (Date.now() >= giveUpMs && this.#rotate(path) === undefined) {
         throw tooLate(this.#connections, options);
       }
     }
@@ -131,16 +133,18 @@ export class ConnectionPool {
   /**
    * The next connected member in round-robin order. A suspected one is used only as a last resort.
    */
-  #rotate(): Connection | undefined {
+  #rotate(path: string): Connection | undefined {
     const nowMs = Date.now();
     const count = this.#connections.length;
+    const first = this.#nextOf.get(path) ?? this.#next;
     let fallback: Connection | undefined;
     for (let i = 0; i < count; i++) {
-      const index = (this.#next + i) % count;
+      const index = (first + i) % count;
       const connection = this.#connections[index];
       if (connection === undefined || !connection.ready) continue;
       if (connection.suspectUntilMs <= nowMs) {
         this.#next = index + 1;
+        this.#nextOf.set(path, this.#next);
         return connection;
       }
       if (fallback === undefined || connection.suspectUntilMs < fallback.suspectUntilMs) {

@@ -1,5 +1,5 @@
-// Recognizes the Origin of a WebSocket library, which names the server that it calls. A web page has
-// the same origin if its site has pointed its own name at the member (DNS rebinding).
+// Recognizes the Origin of a WebSocket library, which names the server that it calls. A web page
+// has the same origin if its site has pointed its own name at the member (DNS rebinding).
 
 import { isIP } from 'node:net';
 import type { HttpRequest } from './types.ts';
@@ -19,7 +19,7 @@ export function isOwnOrigin(request: HttpRequest, ownNames: readonly string[]): 
   if (request.secure || isIP(name) !== 0 || name === 'localhost' || ownNames.includes(name)) {
     return true;
   }
-  // The name may be that of a Service or a load balancer. A page cannot set the agent of a WebSocket.
+  // The name may be a Service's or a load balancer's. A page cannot set the agent of a WebSocket.
   const isLibrary = upgrade !== undefined && !agent.startsWith('Mozilla/');
   return isLibrary && !LOOPBACK.test(request.remoteAddress ?? '');
 }

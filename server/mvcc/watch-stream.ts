@@ -144,7 +144,7 @@ export class WatchStream implements WatcherOwner {
     }
   }
 
-  /** Makes sure that clientv3 can resume the watchers on a new stream; false while some are behind. */
+  /** Makes sure that clientv3 can resume the watchers; false while some are behind. */
   prepareResumption(): boolean {
     if (this.#host.hasHeldEvents || this.syncedCount < this.#watchers.size) return false;
     this.reportPositions();
@@ -152,8 +152,8 @@ export class WatchStream implements WatcherOwner {
   }
 
   /**
-   * clientv3 resumes after the last event or progress report, which may be compacted, or else at the
-   * revision of the creation, whose events it has not asked for. Only such watchers get a report.
+   * clientv3 resumes after the last event or progress report, which may be compacted, or else at
+   * the creation's revision, whose events it has not asked for. Only such watchers get a report.
    */
   reportPositions(): void {
     const host = this.#host;

@@ -1,5 +1,5 @@
-// Proves, without certificates, that a request for the store comes from a member. The member sends a
-// secret, and publishes its digest in the status on its own peer URL. So the store goes only to
+// Proves, without certificates, that a request for the store comes from a member. The member sends
+// a secret, and publishes its digest in the status on its own peer URL. So the store goes only to
 // whoever serves that URL, as a snapshot from the leader does.
 
 import { createHash, randomUUID } from 'node:crypto';

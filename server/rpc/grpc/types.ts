@@ -334,7 +334,7 @@ export type FinishObserver = (call: AnyCall, status: GrpcStatusCode) => void;
 /** How a stream answers a change of its user's permissions. The root role is never asked about. */
 export interface GuardedStream {
   isPermitted(rights: Rights): boolean;
-  /** Ends the parts that are not permitted. Does nothing and returns false if none would be left. */
+  /** Ends the parts that are not permitted. If none would be left, it only returns false. */
   keepPermitted?(rights: Rights): boolean;
   /** Tells the client where to resume, before the stream is ended. */
   prepareResumption?(): void;
