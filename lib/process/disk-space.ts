@@ -12,37 +12,43 @@ export interface DiskSpace {
 
 /** Room for Linux's struct statvfs, whose second field is f_frsize. */
 const STATVFS_WORDS = 32;
-const FUSE_TYPE = 0x65735546;
+
+/** FUSE, such as virtiofs, and the folders that Docker Desktop shares. */
+const SHARED_TYPES = [0x65735546, 0x6a656a63];
 
 export async function freeBytesOf(directory: string): Promise<number> {
   return (await diskSpaceOf(directory)).freeBytes;
 }
 
 export async function diskSpaceOf(directory: string): Promise<DiskSpace> {
-  return spaceOf(directory, await statfs(directory));
+  const stats = await statfs(directory);
+  const fields = new BigUint64Array(STATVFS_WORDS);
+  await new Promise<void>((done) => cLibrary().statvfsLater(directory, fields, () => done())).catch(
+    // The fields stay zero without the C library.
+    () => undefined,
+  );
+  return spaceOf(stats, Number(fields[1]));
 }
 
 export function diskSpaceSync(directory: string): DiskSpace {
-  return spaceOf(directory, statfsSync(directory));
-}
-
-/**
- * Blocks are counted in units of `frsize`, which Node does not return. It differs from `bsize`, the
- * preferred size of a transfer, on FUSE file systems such as virtiofs.
- */
-export function spaceOf(directory: string, { type, bsize, blocks, bavail }: StatsFs): DiskSpace {
-  // ramfs, a tmpfs without a size and many FUSE file systems report only zeros, and are not full.
-  if (blocks === 0) return { totalBytes: 0, freeBytes: Number.POSITIVE_INFINITY };
-  const unitBytes = type === FUSE_TYPE ? fragmentBytesOf(directory, bsize) : bsize;
-  return { totalBytes: blocks * unitBytes, freeBytes: bavail * unitBytes };
-}
-
-function fragmentBytesOf(directory: string, bsize: number): number {
+  const stats = statfsSync(directory);
   const fields = new BigUint64Array(STATVFS_WORDS);
   try {
     cLibrary().statvfs(directory, fields);
   } catch {
     // The fields stay zero without the C library.
   }
-  return Number(fields[1]) || Math.min(bsize, USUAL_FRAGMENT_BYTES);
+  return spaceOf(stats, Number(fields[1]));
+}
+
+/**
+ * Blocks are counted in units of statvfs's `frsize`, which Node does not return; 0 if it is unknown.
+ * `bsize` is the preferred size of a transfer, and may be 256 times as large.
+ */
+export function spaceOf({ type, bsize, blocks, bavail }: StatsFs, frsize: number): DiskSpace {
+  // ramfs, a tmpfs without a size and many FUSE file systems report only zeros, and are not full.
+  if (blocks === 0) return { totalBytes: 0, freeBytes: Number.POSITIVE_INFINITY };
+  const unitBytes =
+    frsize || (SHARED_TYPES.includes(type) ? Math.min(bsize, USUAL_FRAGMENT_BYTES) : bsize);
+  return { totalBytes: blocks * unitBytes, freeBytes: bavail * unitBytes };
 }

@@ -5,6 +5,7 @@
 import { readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
+import { diskSpaceSync } from '../../lib/process/disk-space.ts';
 
 /** Returns '' for a file that cannot be read. */
 export type ReadText = (path: string) => string;
@@ -58,8 +59,8 @@ export function memoryCgroups(read: ReadText = readText): string[] {
 /** The size of the volume of `path` if its files are memory, and else 0. It need not exist yet. */
 export function memoryVolumeBytes(path: string): number {
   try {
-    const { type, blocks, bsize } = statfsSync(path);
-    return MEMORY_FILE_SYSTEMS.includes(type) ? blocks * bsize || Infinity : 0;
+    if (!MEMORY_FILE_SYSTEMS.includes(statfsSync(path).type)) return 0;
+    return diskSpaceSync(path).totalBytes || Infinity;
   } catch {
     const parent = dirname(resolve(path));
     return parent === path ? 0 : memoryVolumeBytes(parent);

@@ -1,20 +1,32 @@
-// Free space is counted in fragments. virtiofs reports a `bsize` 256 times as large.
+// Free space is counted in fragments. A shared folder reports a `bsize` 256 times as large.
 import { execFileSync } from 'node:child_process';
 import { statfsSync } from 'node:fs';
-import { expect, it } from 'vitest';
-import { spaceOf } from '../../../lib/process/disk-space.ts';
+import { expect, it, vi } from 'vitest';
+import { diskSpaceOf, diskSpaceSync, spaceOf } from '../../../lib/process/disk-space.ts';
 
-it.runIf(process.platform === 'linux')('ignores the transfer size of a FUSE file system', () => {
+const stats = vi.hoisted(() => ({ type: 0x1234, bsize: 1 << 20, blocks: 10, bavail: 3 }));
+vi.mock('node:fs', async (original) => ({ ...(await original()), statfsSync: () => stats }));
+vi.mock('node:fs/promises', async (original) => ({
+  ...(await original()),
+  statfs: async () => stats,
+}));
+
+it.runIf(process.platform === 'linux')('ignores the transfer size of any file system', async () => {
   const fragmentBytes = Number(execFileSync('stat', ['-f', '-c', '%S', '/']));
-  const stats = { ...statfsSync('/'), type: 0x65735546, bsize: 1 << 20, blocks: 10, bavail: 3 };
-  expect(spaceOf('/', stats)).toEqual({
-    totalBytes: 10 * fragmentBytes,
-    freeBytes: 3 * fragmentBytes,
-  });
+  const space = { totalBytes: 10 * fragmentBytes, freeBytes: 3 * fragmentBytes };
+  expect([diskSpaceSync('/'), await diskSpaceOf('/')]).toEqual([space, space]);
+});
+
+it.each([
+  ['FUSE', 0x65735546, 4096],
+  ['Docker Desktop', 0x6a656a63, 4096],
+  ['ZFS', 0x2fc12fc1, 1 << 20],
+])('assumes the usual unit of %s without the C library', (_, type, unitBytes) => {
+  expect(spaceOf({ ...statfsSync('/'), type }, 0).totalBytes).toBe(10 * unitBytes);
 });
 
 it('does not take a file system that reports no size for full', () => {
-  const stats = { ...statfsSync('/'), blocks: 0, bavail: 0 };
-  expect(spaceOf('/', stats)).toEqual({ totalBytes: 0, freeBytes: Infinity });
-  expect(spaceOf('/', { ...stats, blocks: 10 }).freeBytes).toBe(0);
+  const empty = { ...statfsSync('/'), blocks: 0, bavail: 0 };
+  expect(spaceOf(empty, 4096)).toEqual({ totalBytes: 0, freeBytes: Infinity });
+  expect(spaceOf({ ...empty, blocks: 10 }, 4096).freeBytes).toBe(0);
 });
