@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 import { indexOf } from '../../server/storage/bbolt/database-facts.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import type { LogContents } from '../../server/storage/wal/read-log.ts';
@@ -19,14 +20,18 @@ export interface Survivor {
 }
 
 export async function readSurvivor(dataDir: string, scratch: string): Promise<Survivor> {
-  const { file, tail } = await readMember(dataPaths(dataDir), {
-    scratch,
-    file: join(scratch, 'db'),
-  });
+  const target = { scratch, file: join(scratch, 'db') };
+  // Like --force-new-cluster, this is the last resort: no other member has the lost writes.
+  const { file, tail } = await readMember(dataPaths(dataDir), target, (reason, { index }) =>
+    logLine('warn', 'writes that are only in the write-ahead log are missing', {
+      reason,
+      'missing-after-index': index,
+    }),
+  );
   if (tail.kind === 'behind') {
     throw new ExitError(Exit.error, `${tail.reason}: start the member once, then try again`);
   }
-  const log = tail.kind === 'read' ? tail.log : undefined;
+  const { log } = tail;
   const meta = await withDatabase(file, (reader) => [...reader.pairs(META_BUCKET)]);
   const position = {
     index: Math.max(

@@ -26,9 +26,16 @@ import { restoreMade, restoreSnapshot } from './snapshot-restore.ts';
 import { snapshotStatus } from './snapshot-status.ts';
 import { saveStore } from './stopped-member.ts';
 
+const WAL_DIR: FlagSpec = {
+  name: 'wal-dir',
+  kind: 'text',
+  initial: '',
+  usage: "the member's --wal-dir, if it has one",
+};
+
 const SAVE_FLAGS: readonly FlagSpec[] = [
   { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
-  { name: 'wal-dir', kind: 'text', initial: '', usage: "the member's --wal-dir, if it has one" },
+  WAL_DIR,
   ...RECIPIENT_FLAGS,
 ];
 
@@ -57,7 +64,7 @@ export const snapshotCommand: Command = {
     {
       use: 'status <filename or data directory>',
       short: 'Shows hash, revision, number of keys and size of a snapshot',
-      flags: [IDENTITY_FLAG],
+      flags: [WAL_DIR, IDENTITY_FLAG],
       run: status,
     },
   ],
@@ -68,6 +75,7 @@ export const hashKvCommand: Command = {
   short: 'Prints the KV history hash of a snapshot',
   flags: [
     { name: 'rev', kind: 'int', initial: '0', usage: 'last revision to hash (default: all)' },
+    WAL_DIR,
     IDENTITY_FLAG,
   ],
   run: showHash,
@@ -128,7 +136,8 @@ async function readSnapshot<Result>(
   flags: FlagSet,
   read: (reader: BboltReader) => Result,
 ): Promise<Result> {
-  return await withPlaintext(path, await decryptionKeys(flags), (file) => withDatabase(file, read));
+  const walDir = cleanPath(flags.text('wal-dir'));
+  return await withPlaintext(path, await decryptionKeys(flags), (file) => withDatabase(file, read, walDir));
 }
 
 async function status(invocation: Invocation): Promise<void> {

@@ -5,6 +5,7 @@ import { statSync } from 'node:fs';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { BboltError } from '../../server/storage/bbolt/page.ts';
+import { dataPaths } from '../../server/storage/data-dir.ts';
 import type { DiskFile } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { errorText } from '../failure.ts';
@@ -13,14 +14,15 @@ import { dataDirOf, withDatabaseOf } from './stopped-member.ts';
 
 /**
  * Runs `use` with the database in `path`. Throws ExitError when there is no such file or no
- * database in it.
+ * database in it. `walDir` applies to a data directory.
  */
 export async function withDatabase<Result>(
   path: string,
   use: (reader: BboltReader, file: DiskFile) => Result | Promise<Result>,
+  walDir: string = '',
 ): Promise<Result> {
   const dataDir = dataDirOf(path);
-  if (dataDir !== undefined) return withDatabaseOf(dataDir, (saved) => withDatabase(saved, use));
+  if (dataDir !== undefined) return withDatabaseOf(dataPaths(dataDir, walDir), (saved) => withDatabase(saved, use));
   const file = openFile(path);
   try {
     return await use(openReader(file), file);

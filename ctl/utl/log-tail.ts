@@ -4,6 +4,7 @@
 // either, and a lost leader may have acknowledged them.
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
@@ -31,8 +32,10 @@ export interface Target {
 
 export type LogTail =
   | { readonly kind: 'read'; readonly log: LogContents; readonly entries: LogContents['entries'] }
-  /** `behind`: the log is intact, but does not reach back to the database. */
-  | { readonly kind: 'behind' | 'unusable'; readonly reason: string };
+  /** The log is intact, but does not reach back to the database. */
+  | { readonly kind: 'behind'; readonly reason: string }
+  /** It has a `log` if that is intact, but ends before the database. */
+  | { readonly kind: 'unusable'; readonly reason: string; readonly log?: LogContents };
 
 export function storedIn(database: string): Stored {
   return readDatabaseFacts(database) ?? { index: 0, memberIds: [] };
@@ -56,6 +59,11 @@ export function readLogTail(directory: string, { index, memberIds }: Stored): Lo
         `the log in ${directory} is of member ${id}, which the database does not know`,
       );
     }
+    const lastIndex = start.index + log.entries.length;
+    if (lastIndex < index) {
+      const reason = `the log in ${directory} ends at index ${lastIndex}, before the database`;
+      return { kind: 'unusable', reason, log };
+    }
     if (index + entries.length >= newest) return { kind: 'read', log, entries };
   } catch (error) {
     if (newest <= index) return unusable(messageOf(error));
@@ -69,13 +77,21 @@ export function hasWrites(tail: LogTail): boolean {
   return tail.kind === 'read' && tail.entries.some(({ data }) => data.length > 0);
 }
 
-export function warnOfUnusedLog(tail: LogTail, { index }: Stored): void {
-  if (tail.kind === 'read') return;
-  logLine('warn', 'writes that are only in the write-ahead log are missing', {
-    reason: tail.reason,
-    'missing-after-index': index,
-    hint: 'snapshot save and snapshot salvage take --wal-dir',
-  });
+/** What a reader of a stopped member does about a log that it cannot apply. It may throw. */
+export type OnLostLog = (reason: string, stored: Stored) => void;
+
+/** Throws ExitError. */
+export function refuseLostLog(reason: string, { index }: Stored): never {
+  throw new ExitError(
+    Exit.error,
+    `${reason}, so the writes after index ${index} may be missing; if the member has a --wal-dir, ` +
+      'give it to etcdutl snapshot save; if its log is lost, etcdutl snapshot salvage saves the rest',
+  );
+}
+
+/** The line of a salvage's report. */
+export function lostLogLine(reason: string, { index }: Stored): string {
+  return `lost: possibly the newest writes, from entry ${index + 1} of the write-ahead log on: ${reason}`;
 }
 
 /** The revisions of a store before and after the log was applied. */

@@ -14,7 +14,7 @@ import {
   type SalvagedStore,
   salvageStore,
 } from '../../server/storage/rocks/offline/salvage-store.ts';
-import { exportWithLogTail, hasWrites, readLogTail, storedIn, type Target } from './log-tail.ts';
+import { exportWithLogTail, hasWrites, lostLogLine, readLogTail, storedIn, type Target } from './log-tail.ts';
 import { isCompactionMark, KEY_BUCKET, mainRevision, revisionKey } from './revision-record.ts';
 import { Losses } from './salvage-losses.ts';
 
@@ -48,9 +48,7 @@ export async function salvageInto(paths: DataPaths, { scratch, file }: Target): 
 async function addLog(store: SalvagedStore, wal: string, target: Target): Promise<string[]> {
   const stored = storedIn(target.file);
   const tail = readLogTail(wal, store.lacksMeta ? { ...stored, memberIds: [] } : stored);
-  const lost = (reason: string): string[] => [
-    `lost: possibly the newest writes, from entry ${stored.index + 1} of the write-ahead log on: ${reason}`,
-  ];
+  const lost = (reason: string): string[] => [lostLogLine(reason, stored)];
   if (tail.kind !== 'read') return lost(tail.reason);
   if (!hasWrites(tail)) return [];
   if (!store.isIndexReliable) return lost('the damage hides which of them the store has');

@@ -10,6 +10,7 @@ import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile } from '../../lib/process/durable-files.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
@@ -29,7 +30,9 @@ import {
   readLogTail,
   storedIn,
   type Target,
-  warnOfUnusedLog,
+  lostLogLine,
+  type OnLostLog,
+  refuseLostLog,
 } from './log-tail.ts';
 import { MetaKey } from './revision-record.ts';
 import { salvageInto } from './salvage.ts';
@@ -62,9 +65,9 @@ function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
-/** Runs `use` with a file that holds the data of the member in `dataDir`. Throws ExitError. */
+/** Runs `use` with a file that holds the data of a stopped member. Throws ExitError. */
 export async function withDatabaseOf<Result>(
-  dataDir: string,
+  paths: DataPaths,
   use: (file: string) => Promise<Result>,
 ): Promise<Result> {
   // Created on first use: a restored directory needs none, and /tmp may be read-only.
@@ -79,7 +82,7 @@ export async function withDatabaseOf<Result>(
     },
   };
   try {
-    const { file } = await readMember(dataPaths(dataDir), target);
+    const { file } = await readMember(paths, target);
     if (scratch !== undefined) addHash(file);
     return await use(file);
   } finally {
@@ -97,7 +100,7 @@ export async function saveStore(paths: DataPaths, file: string, isSalvage: boole
     if (isSalvage && (await maybeBbolt(paths.dataDir)) === undefined) {
       await explained(paths, () => salvageInto(paths, target), '');
     } else {
-      const read = await readMember(paths, target);
+      const read = await readMember(paths, target, isSalvage ? printLostLog : refuseLostLog);
       if (read.file !== part.path) await copyBbolt(read.file, part.path);
     }
     addHash(part.path);
@@ -107,6 +110,8 @@ export async function saveStore(paths: DataPaths, file: string, isSalvage: boole
   }
 }
 
+const printLostLog: OnLostLog = (reason, stored) => writeOut(`${lostLogLine(reason, stored)}\n`);
+
 export interface ReadMember {
   /** The target, or the member's own bbolt database if that has everything. */
   readonly file: string;
@@ -114,16 +119,16 @@ export interface ReadMember {
 }
 
 /** Reads all that a stopped member has, ours or a Go etcd, as one database. Throws ExitError. */
-export async function readMember(paths: DataPaths, target: Target): Promise<ReadMember> {
+export async function readMember(paths: DataPaths, target: Target, onLostLog: OnLostLog = refuseLostLog): Promise<ReadMember> {
   const database = await maybeBbolt(paths.dataDir);
   if (database === undefined) {
     const advice = '; etcdutl snapshot salvage saves what is readable';
-    const tail = await explained(paths, () => exportStore(paths, target), advice);
+    const tail = await explained(paths, () => exportStore(paths, target, onLostLog), advice);
     return { file: target.file, tail };
   }
   const stored = storedIn(database);
   const tail = readLogTail(paths.wal, stored);
-  warnOfUnusedLog(tail, stored);
+  if (tail.kind !== 'read') onLostLog(tail.reason, stored);
   if (!hasWrites(tail)) return { file: database, tail };
   await exportWithLogTail(database, tail, target);
   return { file: target.file, tail };
@@ -164,6 +169,7 @@ async function explained<Result>(
   try {
     return await read();
   } catch (cause) {
+    if (cause instanceof ExitError) throw cause;
     const reason =
       cause instanceof StoreOpenError && cause.failure === 'locked'
         ? 'the member is running; use etcdctl snapshot save'
@@ -172,7 +178,7 @@ async function explained<Result>(
   }
 }
 
-async function exportStore(paths: DataPaths, { scratch, file }: Target): Promise<LogTail> {
+async function exportStore(paths: DataPaths, { scratch, file }: Target, onLostLog: OnLostLog): Promise<LogTail> {
   const options = { directory: paths.rocks, logger: SILENT_LOGGER, temporaryDirectory: scratch };
   const { store, isNamed, close } = await openStoppedStore(options);
   try {
@@ -181,7 +187,7 @@ async function exportStore(paths: DataPaths, { scratch, file }: Target): Promise
     const memberIds = store.entries('members').map(([id]) => utf8Text(id));
     const stored = { index: indexOf(store.get('meta', MetaKey.consistentIndex)), memberIds };
     const tail = readLogTail(paths.wal, stored);
-    warnOfUnusedLog(tail, stored);
+    if (tail.kind !== 'read') onLostLog(tail.reason, stored);
     await applyLogTail(store, tail);
     await exportSnapshot(store, file, { durable: false, inThread: false });
     return tail;

@@ -256,7 +256,7 @@ describe('snapshot restore', () => {
 });
 
 describe('a stopped member', () => {
-  it('gives its data without its log', async () => {
+  it('gives its data, and is not changed', async () => {
     const member = await ServerProcess.start();
     try {
       const there = rig.tool.with('--endpoints', member.endpoint);
@@ -266,14 +266,12 @@ describe('a stopped member', () => {
       const running = await utl.run(['snapshot', 'status', member.dataDir]);
       expect(running.stderr).toContain('the member is running; use etcdctl snapshot save\n');
       await member.kill('SIGTERM');
-      rmSync(join(member.dataDir, 'member/wal'), { recursive: true });
       const before = readdirSync(member.dataDir, { recursive: true });
       const hash = await utl.run(['hashkv', member.dataDir, '-w', 'json']);
       expect(hashOf(hash.stdout)).toBe(live);
       const file = join(utl.directory, 'stopped.db');
       const saved = await utl.run(['snapshot', 'save', file, '--data-dir', member.dataDir]);
       expect(saved.stdout).toBe(`Snapshot saved at ${file}\n`);
-      expect(saved.stderr).toContain('writes that are only in the write-ahead log are missing');
       expect((await utl.run(['snapshot', 'status', file])).stdout).toContain(', 3, 2, ');
       const restored = ['snapshot', 'restore', member.dataDir, '--data-dir', under('again')];
       expect((await utl.run(restored)).status).toBe(0);

@@ -21,6 +21,7 @@ beforeAll(async () => {
   cluster = await TestCluster.start({ size: 1 });
   const member = cluster.member('a');
   const rocks = `${member.dataDir}/member/rocks`;
+  fs.cpSync(`${member.dataDir}/member/wal`, `${cluster.root}/old-wal`, { recursive: true });
   for (const key of ['NEEDLE', 'other']) await member.client.kv.put(key, key.repeat(5000));
   await member.stop();
   await cluster.restart(member);
@@ -47,8 +48,8 @@ function copy(): string {
   return dataDir;
 }
 
-async function contentOf(path: string): Promise<typeof wanted> {
-  const { stdout, stderr } = await utl.run(['hashkv', path, '-w', 'json']);
+async function contentOf(path: string, ...flags: string[]): Promise<typeof wanted> {
+  const { stdout, stderr } = await utl.run(['hashkv', path, '-w', 'json', ...flags]);
   expect(stdout, stderr).not.toBe('');
   const { hash, hashRevision } = JSON.parse(stdout);
   return { hash, revision: hashRevision };
@@ -63,19 +64,46 @@ it.each(['save', 'salvage'])('snapshot %s applies the log, wherever it is', asyn
   expect(await contentOf(`${dataDir}.db`)).toEqual(wanted);
 
   fs.renameSync(`${dataDir}/member/wal`, `${dataDir}.wal`);
-  const { status, stdout, stderr } = await save(command, dataDir);
-  expect([status, stdout + stderr]).toEqual([0, expect.stringContaining('there is no log in')]);
-  expect(stdout).not.toContain('no damage found\n');
-  expect((await contentOf(`${dataDir}.db`)).revision).toBe(wanted.revision - LOGGED_WRITES);
-
+  fs.rmSync(`${dataDir}.db`);
   await save(command, dataDir, `--wal-dir=${dataDir}.wal`);
   expect(await contentOf(`${dataDir}.db`)).toEqual(wanted);
   expect(fs.readdirSync(utl.directory).join()).not.toMatch(/etcd-store|\.part/);
 });
 
+it.each(['ours', 'Go etcd'])('only a salvage reads a member of %s without its log', async (kind) => {
+  const dataDir = copy();
+  if (kind !== 'ours') await utl.run(['swap-back', `--data-dir=${dataDir}`]);
+  fs.renameSync(`${dataDir}/member/wal`, `${dataDir}.wal`);
+  for (const command of [
+    ['snapshot', 'save', `${dataDir}.db`, `--data-dir=${dataDir}`],
+    ['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`],
+    ['snapshot', 'status', dataDir],
+    ['hashkv', dataDir],
+  ]) {
+    const { status, stderr } = await utl.run(command);
+    expect([status, stderr]).toEqual([1, expect.stringMatching(/no log in .*--wal-dir.*salvage/)]);
+  }
+  expect(['db', 'restored'].filter((end) => fs.existsSync(`${dataDir}.${end}`))).toEqual([]);
+  expect(await contentOf(dataDir, `--wal-dir=${dataDir}.wal`)).toEqual(wanted);
+
+  const { stdout } = await save('salvage', dataDir);
+  expect(stdout).toMatch(/^lost: .*there is no log in/m);
+  expect(stdout).not.toContain('no damage found\n');
+  expect((await contentOf(`${dataDir}.db`)).revision).toBe(wanted.revision - LOGGED_WRITES);
+  if (kind === 'ours') return;
+  const bare = ['restore', `${dataDir}/member/snap/db`, '--skip-hash-check', '--data-dir=bare'];
+  expect((await utl.run(['snapshot', ...bare])).status).toBe(0);
+});
+
+it('refuses the log that a member left behind when it got a --wal-dir', async () => {
+  const dataDir = copy();
+  const { stderr } = await save('save', dataDir, `--wal-dir=${cluster.root}/old-wal`);
+  expect(stderr).toMatch(/^Error: the log in .* before the database/);
+});
+
 it('hashkv and restore apply it too, also to the database of Go etcd', async () => {
   const dataDir = copy();
-  await utl.run(['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`]);
+  await utl.run(['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`, '--bump-revision=0']);
   expect(await contentOf(`${dataDir}.restored`)).toEqual(wanted);
   expect((await utl.run(['swap-back', `--data-dir=${dataDir}`])).status).toBe(0);
   expect(await contentOf(dataDir)).toEqual(wanted);
@@ -100,7 +128,7 @@ it("a salvage replaces the damaged end of the store's own log", async () => {
 it('names a damaged log, and the index after which writes are missing', async () => {
   const dataDir = copy();
   flipBit(dataDir, /\.wal$/, 'k25');
-  expect((await save('save', dataDir)).stderr).toMatch(/crc mismatch.*"missing-after-index":\d+/);
+  expect((await save('save', dataDir)).stderr).toMatch(/^Error: .*crc mismatch.*after index \d+/);
   expect((await save('salvage', dataDir)).stdout).toMatch(
     /^lost: .* from entry \d+ .*crc mismatch/m,
   );
