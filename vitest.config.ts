@@ -9,6 +9,7 @@ const SLOW = ['test/**/*.slow.test.ts'];
 
 /** These replace modules or inspect their own process, so each gets a new one. */
 const ISOLATED = [
+  'test/lib/process/disk-space.test.ts',
   'test/lib/process/scheduler.test.ts',
   'test/server/listen/idle-tls-memory.test.ts',
   'test/server/listen/slow-clients.test.ts',

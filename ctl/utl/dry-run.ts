@@ -16,6 +16,7 @@ import type { ServerConfig } from '../../server/config/config.ts';
 import { openTokens } from '../../server/identity/open-tokens.ts';
 import { parseRevokedSerials } from '../../server/listen/crl.ts';
 import { verifiedCluster } from '../../server/member/boot/bootstrap.ts';
+import { refuseMissingMembers } from '../../server/member/boot/missing-members.ts';
 import { hasDatabase } from '../../server/member/boot/prepare-database.ts';
 import { type FoundLog, findLog } from '../../server/member/boot/raft-log.ts';
 import { readRootPassword } from '../../server/member/boot/root-password.ts';
@@ -132,6 +133,7 @@ async function inspectDirectory(config: ServerConfig): Promise<readonly Finding[
     return [{ kind, text: `${member} has data, but the write-ahead log in ${wal} is missing` }];
   }
   const log = findLog(wal, new SnapDirectory(snap, { logger: SILENT_LOGGER }), SILENT_LOGGER);
+  await refuseMissingMembers(config, log, SILENT_LOGGER);
   const { nodeId, clusterId } = log.contents.metadata;
   const who = `member ${nodeId.toString(16)} of cluster ${clusterId.toString(16)}`;
   return [

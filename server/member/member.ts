@@ -3,7 +3,7 @@
 
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../../lib/base/logger.ts';
-import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
+import { minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
 import { PoolTimer } from '../../lib/process/pool-timer.ts';
 import { AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
@@ -15,7 +15,6 @@ import {
   COMPACTION_BATCH_LIMIT_DEFAULT,
   COMPACTION_SLEEP_INTERVAL_MS_DEFAULT,
 } from '../config/limits.ts';
-import { StartError } from '../host/start-error.ts';
 import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../lease/lessor.ts';
 import { LeaseMetrics } from '../lease/metrics.ts';
 import type { Logging } from '../log/logging.ts';
@@ -34,7 +33,7 @@ import type { RepairMachine } from '../repair/repair-machine.ts';
 import { V2Traffic } from '../v2/traffic.ts';
 import { adoptMembership } from './boot/adopt-membership.ts';
 import { foundCluster } from './boot/bootstrap.ts';
-import { warnOfMissingMembers } from './boot/missing-members.ts';
+import { refuseNewerCluster } from './boot/check-takeover.ts';
 import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
 import { createCallAccess } from './parts/call-access.ts';
 import { ClusterChanges } from './parts/cluster-changes.ts';
@@ -96,10 +95,6 @@ export async function createMember(
   });
   const v2 = openV2Store(storage, config);
   await adoptMembership(membership, storage, logging.logger('member/boot/adopt-membership.ts'));
-  if (storage.isTakenOver) {
-    const logger = logging.logger('member/boot/missing-members.ts');
-    warnOfMissingMembers(config.initialCluster, membership.members(), logger);
-  }
   refuseNewerCluster(membership.clusterVersion);
   const auth = new AuthStore(backend, tokens);
   const v2Traffic = config.enableV2 ? new V2Traffic(wallNs()) : undefined;
@@ -165,16 +160,6 @@ function createStore({ config, host, storage }: Opened): MvccStore {
   });
 }
 
-/** etcd: server/etcdserver/version/downgrade.go MustDetectDowngrade. */
-function refuseNewerCluster(clusterVersion: string | undefined): void {
-  if (clusterVersion === undefined) return;
-  if (compareMinorVersions(SERVER_VERSION, clusterVersion) >= 0) return;
-  throw new StartError(
-    'invalid downgrade; server version is lower than determined cluster version: ' +
-      `${SERVER_VERSION} is older than ${clusterVersion}`,
-  );
-}
-
 /** Rebuilds the index from the index checkpoint and later records, or else from all records. */
 function restoreIndex(
   storage: MemberStorage,
@@ -236,6 +221,7 @@ export function openMemberStorage(
         }
       : undefined,
     recover: hooks.recover,
+    config,
     foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
     flushBytes: findMemoryBudget(config).flushBytes,
     threadCount: findMemoryBudget(config).threadCount,

@@ -9,6 +9,7 @@ import type { Logging } from '../log/logging.ts';
 import { createNodeMetrics } from '../node/metrics.ts';
 import { resetPassword } from '../node/password-reset.ts';
 import { RepairMachine } from '../repair/repair-machine.ts';
+import { refuseSecondCluster } from './boot/missing-members.ts';
 import { applyRootPassword } from './boot/root-password.ts';
 import { startV2Expiry } from './boot/v2-content.ts';
 import { DiskKeeper } from './disk/disk-keeper.ts';
@@ -51,6 +52,8 @@ export class RunningServer {
   /** `known`: the remaining members know of it. */
   #removal: 'none' | 'applied' | 'known' = 'none';
   #stoppingSinceMs = 0;
+  /** Set while a failed start can still give the directory back to Go etcd. */
+  #undoTakeover: (() => void) | undefined = undefined;
 
   constructor(config: ServerConfig, logging: Logging, host: MemberHost) {
     this.#config = config;
@@ -83,7 +86,7 @@ export class RunningServer {
     } catch (error) {
       this.onCrash(error);
       // Storage that has failed may fail again when it is closed.
-      await this.stop().catch(nothing);
+      await this.stop().then(this.#undoTakeover).catch(nothing);
       throw error;
     }
   }
@@ -123,6 +126,7 @@ export class RunningServer {
       start: () => openMemberStorage({ ...base, metrics }, logging, { recover, onFatal }),
       close: ({ backend }) => backend.close(),
     });
+    this.#undoTakeover = storage.undoTakeover;
     let closing: Promise<void> | undefined;
     const closeLog = (): Promise<void> => {
       closing ??= new Promise((resolve) => storage.wal.close(resolve));
@@ -203,6 +207,7 @@ export class RunningServer {
     const { config, host, disk, duties } = member;
     const [life, logging] = [this.#life, this.#logging];
     await links.openPeers();
+    await refuseSecondCluster(member, logging.logger('member/boot/missing-members.ts'));
     if (this.#keeper !== undefined) {
       // It never stops, so that a stop that waits for a hung disk still ends by the timeout.
       host.scheduler.every(config.heartbeatIntervalMs, () => {
@@ -227,6 +232,7 @@ export class RunningServer {
     await checks.checkBeforeServing();
     // Listen early, so that liveness probes succeed during a long log replay.
     await links.openClients(() => this.#removal !== 'none');
+    this.#undoTakeover = undefined;
     await life.start({ name: 'raft', phase: 'node', start: () => startNode(member) });
     host.onListening?.();
     await this.#repeat('election advance', () => this.#startElectionAdvance(member, links));

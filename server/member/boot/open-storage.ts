@@ -10,6 +10,7 @@ import { hasCode } from '../../../lib/process/files.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
+import { readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
 import {
   DataDirError,
   type DataPaths,
@@ -37,8 +38,10 @@ import { Wal } from '../../storage/wal/wal.ts';
 import { WalError } from '../../storage/wal/wal-error.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import type { FoundCluster, LoneMember, StorageOptions } from '../parts/storage-options.ts';
+import { checkTakeover } from './check-takeover.ts';
 import { databaseFiles, openSpill } from './database-files.ts';
 import { createLogOfStore } from './force-new-cluster.ts';
+import { refuseMissingMembers } from './missing-members.ts';
 import { continueLog, createLog, type LogOnDisk, positionFault } from './open-log.ts';
 import {
   adoptDatabase,
@@ -46,6 +49,7 @@ import {
   hasDatabase,
   maybeDefragment,
   ownDatabaseIndex,
+  undoTakeover,
 } from './prepare-database.ts';
 import { type FoundLog, findLog } from './raft-log.ts';
 import { upgradeStore } from './store-upgrade.ts';
@@ -97,6 +101,7 @@ export async function openStorage(given: StorageOptions): Promise<OpenStorage> {
     ...(options.snapMetrics === undefined ? {} : { metrics: options.snapMetrics }),
   });
   let backend: RocksBackend | undefined;
+  let isFirstTakeover = false;
   let checkpoint: IndexCheckpoint | undefined;
   const takeCheckpoint = (): IndexCheckpoint | undefined => {
     // The index checkpoint is invalid if the database was replaced after opening.
@@ -108,6 +113,8 @@ export async function openStorage(given: StorageOptions): Promise<OpenStorage> {
     inspectDataDir(paths, options.logger);
     await options.recover?.();
     const found = await judge(paths, snapshots, options);
+    isFirstTakeover = hasDatabase(paths.member) && !existsSync(paths.rocks);
+    await admit(found, paths, options);
     makeDataDir(paths);
     backend = await openStore(paths.wal, found, {
       directory: paths.rocks,
@@ -122,6 +129,8 @@ export async function openStorage(given: StorageOptions): Promise<OpenStorage> {
     return { ...(await resume(found, { paths, snapshots, backend, options })), takeCheckpoint };
   } catch (cause) {
     await backend?.close();
+    // The copy may have filled the disk. Without the lock, it may be another process's.
+    if (isFirstTakeover && (backend !== undefined || isFullDisk(cause))) undoTakeover(paths);
     if (cause instanceof StartError) throw cause;
     throw new StartError(textOf(cause, paths), { cause });
   }
@@ -176,6 +185,22 @@ async function judge(
       '(check --wal-dir and its mount), start once ' +
       `with --force-new-cluster to continue without it, or ${REPAIR}`,
   );
+}
+
+/** Refuses what the settings do not allow on these files. Changes nothing. */
+async function admit(
+  found: Found,
+  paths: DataPaths,
+  { config, logger }: StorageOptions,
+): Promise<void> {
+  if (config === undefined || found.kind === 'nothing') return;
+  const log = found.kind === 'log' ? found.log : undefined;
+  if (log !== undefined) await refuseMissingMembers(config, log, logger);
+  if (!hasDatabase(paths.member)) return;
+  const isOwn = found.kind === 'log' && found.databaseIndex > 0;
+  if (!isOwn && (await holdsWrites(paths.rocks))) return;
+  const database = readDatabaseFacts(paths.bbolt);
+  if (database !== undefined) await checkTakeover(config, database, log);
 }
 
 /** A missing store is recreated empty, which works only if the log is complete. */
@@ -236,6 +261,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   const ownIndex = found.kind === 'log' ? found.databaseIndex : 0;
   const isTakenOver =
     found.kind !== 'nothing' && (await adoptDatabase(backend, paths.member, logger, ownIndex));
+  const adoptedIndex = readPosition(backend).index;
   const onDisk = await openLog(found, disk);
   snapshots.removeLeftovers();
   await backend.removeLeftovers();
@@ -245,9 +271,18 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   backend.watchFlushes(options.wal.onFatal);
   const spareBytes = (): Promise<number> =>
     scratchBytes(paths.snap, options.keepsReserve === true ? backend : undefined);
+  const position = readPosition(backend);
+  let kept: string | undefined;
+  const undo = (): void => {
+    // After a snapshot from the leader, the log no longer continues the database.
+    if ((snapshots.names()[0]?.index ?? 0) <= position.index) undoTakeover(paths, kept);
+  };
   return {
     isTakenOver,
-    finishTakeover: (log) => finishTakeover(paths.member, log),
+    finishTakeover: (log) => {
+      kept = finishTakeover(paths.member, log);
+    },
+    undoTakeover: isTakenOver && position.index === adoptedIndex ? undo : undefined,
     upgrade: () => upgradeStore(backend, logger),
     files: { paths, backend, snapshots, wal: onDisk.wal },
     databases: databaseFiles(backend, snapshots, logger, spareBytes),
@@ -256,7 +291,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
     spill: openSpill(backend, paths.snap, options.quotaBytes ?? -1, logger),
     backend,
     snapshots,
-    position: readPosition(backend),
+    position,
     ...onDisk,
   };
 }

@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { equalBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { mainOf, subOf } from '../../../lib/base/revision-key.ts';
-import { moveSync } from '../../../lib/process/durable-files.ts';
+import { moveSync, removeSync } from '../../../lib/process/durable-files.ts';
 import { nextTurn } from '../../../lib/process/real-timers.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { BboltReader } from '../../storage/bbolt/bbolt-reader.ts';
 import { readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
 import { BboltError } from '../../storage/bbolt/page.ts';
+import type { DataPaths } from '../../storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import { importSnapshot } from '../../storage/rocks/snapshots/snapshot-file.ts';
@@ -96,13 +97,28 @@ export function hasDatabase(memberDirectory: string): boolean {
   return statSync(databasePath(memberDirectory), { throwIfNoEntry: false })?.isFile() === true;
 }
 
-/** Renames the bbolt database, which is no longer kept up to date. */
-export function finishTakeover(memberDirectory: string, logger: Logger): void {
+/** Renames the bbolt database, which is no longer kept up to date. Returns its new path. */
+export function finishTakeover(memberDirectory: string, logger: Logger): string {
   const path = databasePath(memberDirectory);
   let kept = `${path}.imported`;
   for (let i = 2; existsSync(kept); i++) kept = `${path}.imported.${i}`;
   moveSync(path, kept);
   logger.info('took over the bbolt database; its file is not needed any more', { path: kept });
+  return kept;
+}
+
+/**
+ * Leaves the directory as Go etcd had it. The closed store must have nothing that the database and
+ * the log lack. `kept` is the result of finishTakeover, if that was called.
+ */
+export function undoTakeover({ bbolt, rocks }: DataPaths, kept?: string): void {
+  if (kept !== undefined) moveSync(kept, bbolt);
+  if (!existsSync(rocks)) return;
+  // A half-deleted store would look damaged.
+  const doomed = `${rocks}.tmp`;
+  removeSync(doomed);
+  moveSync(rocks, doomed);
+  removeSync(doomed);
 }
 
 function databasePath(memberDirectory: string): string {

@@ -28,6 +28,10 @@ import type { MemberStorage } from '../parts/member-storage.ts';
 import { createRaftMembership } from '../parts/raft-membership.ts';
 import { replay } from './adopt-membership.ts';
 
+type AppliedLog = Pick<MemberStorage, 'snapshotData' | 'snapshotIndex' | 'metadata' | 'log'> & {
+  readonly position: { readonly index: number };
+};
+
 const NS_PER_MS = 1_000_000n;
 
 /** The wall clock in nanoseconds, the unit of the v2 API. */
@@ -53,7 +57,7 @@ export function countSent(
  * Rebuilds the store at the applied index. Throws StartError if it has keys but the v2 API is
  * disabled.
  */
-export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Store {
+export function openV2Store(storage: AppliedLog, config: ServerConfig): V2Store {
   const { snapshotData, snapshotIndex, position, metadata } = storage;
   const store = new V2Store(wallNs);
   store.restore(parseImage(snapshotData));

@@ -54,6 +54,8 @@ export interface MemberStorage {
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
   finishTakeover(logger: Logger): void;
+  /** Puts the bbolt database back and deletes its copy. For closed storage, after a failed start. */
+  readonly undoTakeover?: (() => void) | undefined;
   /** Converts a store of an older format, while the member serves. A rejection is fatal. */
   upgrade?(): Promise<void>;
   readonly metadata: WalMetadata;

@@ -4,6 +4,7 @@ import type { StoreCompression } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { BootstrapLog } from '../../cluster/bootstrap.ts';
 import type { Member } from '../../cluster/member.ts';
+import type { ServerConfig } from '../../config/config.ts';
 import type { SnapMetrics } from '../../storage/snap/snap-directory.ts';
 import type { WalOptions } from '../../storage/wal/wal.ts';
 
@@ -25,6 +26,8 @@ export interface StorageOptions {
   readonly snapMetrics?: SnapMetrics;
   /** Called before anything is opened, to review or repair a store that is marked as damaged. */
   readonly recover?: (() => Promise<void>) | undefined;
+  /** The settings that the files are checked against before any of them is changed. */
+  readonly config?: ServerConfig;
   /** Set with --force-new-cluster. */
   readonly forceNewCluster: LoneMember | undefined;
   /**

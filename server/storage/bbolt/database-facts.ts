@@ -12,6 +12,8 @@ export interface DatabaseFacts {
   /** major.minor.0; undefined before the members have agreed on one. */
   readonly clusterVersion: string | undefined;
   readonly sizeBytes: number;
+  /** It has neither keys nor users. */
+  readonly isUnused: boolean;
 }
 
 /** Returns undefined if the file is not a database. Propagates I/O errors. */
@@ -21,12 +23,15 @@ export function readDatabaseFacts(path: string): DatabaseFacts | undefined {
     const reader = new BboltReader(file);
     const get = (bucket: string, key: string): Uint8Array | undefined =>
       [...reader.pairs(utf8Bytes(bucket))].find(([name]) => equalBytes(name, utf8Bytes(key)))?.[1];
+    const isEmpty = (bucket: string): boolean =>
+      reader.pairs(utf8Bytes(bucket)).next().done === true;
     const version = get('cluster', 'clusterVersion');
     return {
       index: indexOf(get('meta', 'consistent_index')),
       memberIds: [...reader.pairs(utf8Bytes('members'))].map(([id]) => utf8Text(id)),
       clusterVersion: version === undefined ? undefined : utf8Text(version),
       sizeBytes: file.sizeBytes(),
+      isUnused: ['key', 'authUsers'].every(isEmpty),
     };
   } catch (error) {
     if (error instanceof BboltError) return undefined;
