@@ -14,6 +14,7 @@ import { clientCall } from '../failure.ts';
 import { applyEnvironment, clientSettings, endpointsOf, GLOBAL_FLAGS } from '../global-flags.ts';
 import { momentOf } from '../utl/archive-replay.ts';
 import { planRestore } from '../utl/restore-plan.ts';
+import { readRevisionBump } from '../utl/revision-bump.ts';
 import { swapBackCommand } from '../utl/swap-back.ts';
 import { BUCKET_FLAGS, withBucket } from './bucket-flags.ts';
 import { checkSource } from './check-source.ts';
@@ -71,7 +72,7 @@ export const restoreCommand: Command = {
     text('peer-url', 'peer URL of the member', 'http://localhost:2380'),
     text('initial-cluster-token', 'token of the new cluster', 'etcd-cluster'),
     text('sha256', 'SHA-256 that the backup must have'),
-    number('bump-revision', 'how much to increase the revision; older ones are compacted'),
+    text('bump-revision', 'how much to increase the revision; older ones are compacted', 'auto'),
     number('quota-bytes', 'refuse backups that are larger'),
     text('listen-metrics-url', 'URL that serves the progress as metrics, like http://0.0.0.0:2381'),
     REPORT,
@@ -236,7 +237,7 @@ async function restore(invocation: Invocation): Promise<string> {
       directory,
       plan,
       sha256: flags.text('sha256'),
-      revisionBump: flags.int('bump-revision'),
+      revisionBump: readRevisionBump(flags) ?? 'auto',
       quotaBytes: flags.int('quota-bytes'),
       admin: adminOf(process.env),
     }),

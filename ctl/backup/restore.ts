@@ -29,6 +29,7 @@ import { Progress } from '../progress.ts';
 import { replayArchive } from '../utl/archive-replay.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
 import type { Admin } from '../utl/restored-admin.ts';
+import type { RevisionBump } from '../utl/revision-bump.ts';
 import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom, withinRoom } from './disk-room.ts';
 import { RESTORE_ROOM_FACTOR } from './limits.ts';
@@ -48,7 +49,7 @@ export interface RestoreOrder {
   /** A volume; the member's data directory is `data` in it. */
   readonly directory: string;
   readonly plan: RestorePlan;
-  readonly revisionBump: number;
+  readonly revisionBump: RevisionBump;
   /** The quota of the member; 0: not known. */
   readonly quotaBytes: number;
   readonly admin?: Admin | undefined;

@@ -38,7 +38,7 @@ async function restore({ args, flags }: Invocation): Promise<void> {
   const url = archiveUrl(flags);
   const keys = await decryptionKeys(flags);
   const target = readTarget(flags);
-  const { places, plan } = readRestoreFlags(flags);
+  const { places, plan } = readRestoreFlags(flags, 'auto');
   const fields = { archive: flags.text('archive'), ...placeFields(places) };
   logLine('info', 'restoring from the archive', fields);
   const { digest, index, timeMs } = await withBucketAt(url, flags, (bucket) =>
@@ -50,7 +50,7 @@ async function restore({ args, flags }: Invocation): Promise<void> {
     ...fields,
     'last-write': new Date(timeMs).toISOString(),
     revision: digest.revision,
-    ...(places.revisionBump > 0 && { 'revision-raised-by': places.revisionBump }),
+    ...(places.revisionBump ? { 'revision-raised-by': places.revisionBump } : {}),
     'raft-index': index,
     hash: digest.hash,
     'compact-revision': digest.compactRevision,

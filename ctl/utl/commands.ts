@@ -24,7 +24,7 @@ import { SNAPSHOT_RESTORE_FLAGS } from './restore-flag-specs.ts';
 import { placeFields, readRestoreFlags } from './restore-flags.ts';
 import { restoreMade, restoreSnapshot } from './snapshot-restore.ts';
 import { snapshotStatus } from './snapshot-status.ts';
-import { saveStore } from './stopped-member.ts';
+import { isDataDir, saveStore } from './stopped-member.ts';
 
 const WAL_DIR: FlagSpec = {
   name: 'wal-dir',
@@ -137,7 +137,9 @@ async function readSnapshot<Result>(
   read: (reader: BboltReader) => Result,
 ): Promise<Result> {
   const walDir = cleanPath(flags.text('wal-dir'));
-  return await withPlaintext(path, await decryptionKeys(flags), (file) => withDatabase(file, read, walDir));
+  return await withPlaintext(path, await decryptionKeys(flags), (file) =>
+    withDatabase(file, read, walDir),
+  );
 }
 
 async function status(invocation: Invocation): Promise<void> {
@@ -188,7 +190,8 @@ async function restore(invocation: Invocation): Promise<void> {
   if (snapshotPath === undefined || args.length > 1) {
     throw badArgs('snapshot restore requires exactly one argument');
   }
-  const { places, plan } = readRestoreFlags(flags);
+  // etcd's own command, which takes a file, keeps the revisions by default.
+  const { places, plan } = readRestoreFlags(flags, isDataDir(snapshotPath) ? 'auto' : undefined);
   const fields = { path: snapshotPath, ...placeFields(places) };
   logLine('info', 'restoring snapshot', fields);
   const skipHashCheck = flags.bool('skip-hash-check');

@@ -22,7 +22,8 @@ export async function withDatabase<Result>(
   walDir: string = '',
 ): Promise<Result> {
   const dataDir = dataDirOf(path);
-  if (dataDir !== undefined) return withDatabaseOf(dataPaths(dataDir, walDir), (saved) => withDatabase(saved, use));
+  if (dataDir !== undefined)
+    return withDatabaseOf(dataPaths(dataDir, walDir), (saved) => withDatabase(saved, use));
   const file = openFile(path);
   try {
     return await use(openReader(file), file);

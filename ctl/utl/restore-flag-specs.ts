@@ -34,12 +34,18 @@ export const RESTORE_FLAGS: readonly FlagSpec[] = [
     usage: "this member's peer URLs",
   },
   { name: 'name', kind: 'text', initial: 'default', usage: 'name of this member' },
-  { name: 'bump-revision', kind: 'uint', initial: '0', usage: 'how much to increase the revision' },
+  {
+    name: 'bump-revision',
+    kind: 'text',
+    initial: '',
+    usage:
+      'how much to increase the revision, or auto, which never reuses one (default: auto; 0 for a snapshot file)',
+  },
   {
     name: 'mark-compacted',
     kind: 'bool',
     initial: 'false',
-    usage: 'mark older revisions as compacted; requires --bump-revision',
+    usage: 'mark older revisions as compacted; goes with a --bump-revision above 0',
   },
 ];
 

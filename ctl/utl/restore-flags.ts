@@ -9,26 +9,34 @@ import { rootProblem } from '../../server/storage/file-owners.ts';
 import { planRestore, type RestorePlan } from './restore-plan.ts';
 import type { Admin } from './restored-admin.ts';
 import { reportMembership } from './restored-membership.ts';
+import { type RevisionBump, readRevisionBump } from './revision-bump.ts';
 
 export interface RestoreTarget {
   readonly dataDir: string;
   /** Empty: inside the data directory. */
   readonly walDir: string;
-  /** Added to the revision so that none is reused. Earlier revisions are marked as compacted. */
-  readonly revisionBump: number;
+  /**
+   * Raises the revision so that none is reused, and marks earlier ones as compacted. Undefined
+   * leaves the database as it is, with the mark of a salvage if it has one.
+   */
+  readonly revisionBump: RevisionBump | undefined;
   /** Gets the role root and this password, if the data requires authentication. */
   readonly admin?: Admin | undefined;
   /** Called when the member's files are complete. */
-  readonly onWritten?: (sourceMemberCount: number) => void;
+  readonly onWritten?: () => void;
 }
 
-/** Throws ExitError. */
-export function readRestoreFlags(flags: FlagSet): {
+/** `defaultBump` applies without --bump-revision. Throws ExitError. */
+export function readRestoreFlags(
+  flags: FlagSet,
+  defaultBump: 'auto' | undefined,
+): {
   readonly places: RestoreTarget;
   readonly plan: RestorePlan;
 } {
-  const revisionBump = flags.int('bump-revision');
-  if (revisionBump > 0 !== flags.bool('mark-compacted')) {
+  const revisionBump = readRevisionBump(flags) ?? defaultBump;
+  const isMarking = flags.bool('mark-compacted');
+  if (revisionBump !== 'auto' && (revisionBump ?? 0) > 0 !== isMarking) {
     throw badArgs('--mark-compacted required if --revision-bump > 0');
   }
   const name = flags.text('name');
@@ -40,8 +48,8 @@ export function readRestoreFlags(flags: FlagSet): {
     initialClusterToken: flags.text('initial-cluster-token'),
     peerUrls: flags.text('initial-advertise-peer-urls'),
   });
-  const onWritten = (count: number): void => {
-    reportMembership(plan, count);
+  const onWritten = (): void => {
+    reportMembership(plan);
     const problem = rootProblem(dataDir);
     if (problem !== undefined) logLine('warn', problem, {});
   };

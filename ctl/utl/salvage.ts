@@ -14,7 +14,14 @@ import {
   type SalvagedStore,
   salvageStore,
 } from '../../server/storage/rocks/offline/salvage-store.ts';
-import { exportWithLogTail, hasWrites, lostLogLine, readLogTail, storedIn, type Target } from './log-tail.ts';
+import {
+  exportWithLogTail,
+  hasWrites,
+  lostLogLine,
+  readLogTail,
+  storedIn,
+  type Target,
+} from './log-tail.ts';
 import { isCompactionMark, KEY_BUCKET, mainRevision, revisionKey } from './revision-record.ts';
 import { Losses } from './salvage-losses.ts';
 

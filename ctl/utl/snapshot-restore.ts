@@ -3,6 +3,7 @@
 // directory appears atomically. etcd: etcdutl/snapshot/v3_snapshot.go.
 
 import { equalBytes, uint64Bytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { RAISE_MARK_KEY, restoreBump } from '../../lib/base/revision-raise.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { type BootstrapLog, bootstrapLog } from '../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../server/cluster/member.ts';
@@ -21,6 +22,7 @@ import type { RestoreTarget } from './restore-flags.ts';
 import { prepareRestore, type RestorePlaces } from './restore-places.ts';
 import type { RestorePlan } from './restore-plan.ts';
 import { USERS_BUCKET, usersWith } from './restored-admin.ts';
+import { type RevisionBump, withRaiseMark } from './revision-bump.ts';
 import {
   KEY_BUCKET,
   META_BUCKET,
@@ -85,16 +87,15 @@ async function writeMember(
   const log = firstLog(plan);
   const progress = new Progress('restoring snapshot', 'bytes');
   try {
-    const sourceMemberCount = await withDatabase(options.snapshotPath, async (reader, file) => {
+    await withDatabase(options.snapshotPath, async (reader, file) => {
       if (!options.skipHashCheck) checkHash(file);
       progress.expect(file.sizeBytes());
       const sources = buckets(reader, { plan, log, options });
       await writeBboltFile(`${places.snap}/db`, withProgress(sources, progress));
       saveRaftSnapshot(places.snap, { plan, log, reader });
-      return [...reader.pairs(MEMBERS_BUCKET)].length;
     });
     await writeLog(places.wal, plan, log);
-    options.onWritten?.(sourceMemberCount);
+    options.onWritten?.();
   } finally {
     progress.end();
   }
@@ -155,6 +156,7 @@ function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource
   const onRevision = (revision: number): void => {
     lastRevision = revision;
   };
+  const bump = rewrite.options.revisionBump ?? 0;
   for (const name of names) {
     if (equalBytes(name, MEMBERS_BUCKET)) {
       yield { name, batches: [membersPairs(rewrite.plan)] };
@@ -164,8 +166,7 @@ function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource
       yield { name, batches: metaBatches(reader, rewrite, () => lastRevision) };
     } else if (equalBytes(name, USERS_BUCKET) && rewrite.options.admin !== undefined) {
       yield { name, batches: usersWith(reader, rewrite.options.admin) };
-    } else if (equalBytes(name, KEY_BUCKET) && rewrite.options.revisionBump > 0) {
-      const bump = rewrite.options.revisionBump;
+    } else if (equalBytes(name, KEY_BUCKET) && bump !== 0) {
       yield { name, batches: bumpedBatches(reader, bump, onRevision) };
     } else {
       yield { name, batches: reader.batches(name, ROWS_PER_BATCH) };
@@ -189,7 +190,7 @@ function removedPairs({ continued }: RestorePlan): readonly Pair[] {
 /** All records, followed by an empty record at the bumped revision. */
 function* bumpedBatches(
   reader: BboltReader,
-  bump: number,
+  bump: RevisionBump,
   onRevision: (revision: number) => void,
 ): Generator<readonly Pair[]> {
   let last = 0;
@@ -202,8 +203,9 @@ function* bumpedBatches(
     const mark = metaValue(reader.pairs(META_BUCKET), key);
     if (mark !== undefined) last = Math.max(last, mainRevision(mark));
   }
-  onRevision(last + bump);
-  yield [[revisionKey(last + bump), new Uint8Array()]];
+  const revision = last + (bump === 'auto' ? restoreBump(last) : bump);
+  onRevision(revision);
+  yield [[revisionKey(revision), new Uint8Array()]];
 }
 
 function* metaBatches(
@@ -215,12 +217,17 @@ function* metaBatches(
     [utf8Text(MetaKey.consistentIndex), uint64Bytes(BigInt(log.hardState.commit))],
     [utf8Text(MetaKey.term), uint64Bytes(BigInt(log.hardState.term))],
   ]);
-  if (options.revisionBump > 0) {
+  const { revisionBump } = options;
+  if ((revisionBump ?? 0) !== 0) {
     changed.set(utf8Text(MetaKey.scheduledCompact), revisionKey(lastRevision()));
   }
   const kept = [...reader.pairs(META_BUCKET)].filter(([key]) => !changed.has(utf8Text(key)));
   const added = [...changed].map(([key, value]): Pair => [utf8Bytes(key), value]);
-  yield [...kept, ...added].sort((a, b) => Buffer.compare(a[0], b[0]));
+  const wasMarked = metaValue(kept, RAISE_MARK_KEY) !== undefined;
+  yield withRaiseMark(
+    [...kept, ...added],
+    revisionBump === undefined ? wasMarked : revisionBump === 'auto',
+  );
 }
 
 /** Writes the initial Raft snapshot. Members up to 3.7 do not start without it. */

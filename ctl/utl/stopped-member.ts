@@ -27,17 +27,18 @@ import {
   exportWithLogTail,
   hasWrites,
   type LogTail,
-  readLogTail,
-  storedIn,
-  type Target,
   lostLogLine,
   type OnLostLog,
+  readLogTail,
   refuseLostLog,
+  storedIn,
+  type Target,
 } from './log-tail.ts';
+import { copyWithRaiseMark } from './revision-bump.ts';
 import { MetaKey } from './revision-record.ts';
 import { salvageInto } from './salvage.ts';
 
-function isDataDir(path: string): boolean {
+export function isDataDir(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
@@ -96,13 +97,15 @@ export async function saveStore(paths: DataPaths, file: string, isSalvage: boole
   await part.handle.close();
   const scratch = mkdtempSync(join(dirname(resolve(file)), 'etcd-store-'));
   try {
-    const target = { scratch, file: part.path };
+    const target = { scratch, file: isSalvage ? join(scratch, 'salvaged.db') : part.path };
     if (isSalvage && (await maybeBbolt(paths.dataDir)) === undefined) {
       await explained(paths, () => salvageInto(paths, target), '');
     } else {
       const read = await readMember(paths, target, isSalvage ? printLostLog : refuseLostLog);
-      if (read.file !== part.path) await copyBbolt(read.file, part.path);
+      if (read.file !== target.file) await copyBbolt(read.file, target.file);
     }
+    // Clients may have seen revisions that are lost, or that now have other content.
+    if (isSalvage) await copyWithRaiseMark(target.file, part.path);
     addHash(part.path);
     await publishFile(part.path, file);
   } finally {
@@ -119,7 +122,11 @@ export interface ReadMember {
 }
 
 /** Reads all that a stopped member has, ours or a Go etcd, as one database. Throws ExitError. */
-export async function readMember(paths: DataPaths, target: Target, onLostLog: OnLostLog = refuseLostLog): Promise<ReadMember> {
+export async function readMember(
+  paths: DataPaths,
+  target: Target,
+  onLostLog: OnLostLog = refuseLostLog,
+): Promise<ReadMember> {
   const database = await maybeBbolt(paths.dataDir);
   if (database === undefined) {
     const advice = '; etcdutl snapshot salvage saves what is readable';
@@ -178,7 +185,11 @@ async function explained<Result>(
   }
 }
 
-async function exportStore(paths: DataPaths, { scratch, file }: Target, onLostLog: OnLostLog): Promise<LogTail> {
+async function exportStore(
+  paths: DataPaths,
+  { scratch, file }: Target,
+  onLostLog: OnLostLog,
+): Promise<LogTail> {
   const options = { directory: paths.rocks, logger: SILENT_LOGGER, temporaryDirectory: scratch };
   const { store, isNamed, close } = await openStoppedStore(options);
   try {

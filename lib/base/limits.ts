@@ -100,3 +100,15 @@ export const ATTENDING_TICK_MS = 25;
  * keeps up with its input still notices a slow answer. A second has at least eight turns.
  */
 export const ATTENDING_TICK_MS_MAX = 125;
+
+/** What a restore adds to the revision: etcd's advice, enough for a week of 1,500 writes a second. */
+export const RESTORE_BUMP = 1_000_000_000;
+
+/** The pace of the revisions that restored clusters take from the clock. No cluster sustains it. */
+export const REVISIONS_PER_MS = 100;
+
+/** When that count began. It stays within the 14 digits that Lua prints exactly until 2055. */
+export const CLOCK_EPOCH_MS = 1_700_000_000_000;
+
+/** The count has been above this since 2024, and no cluster gets here by writing. */
+export const CLOCK_REVISION_MIN = 1_000_000_000_000;

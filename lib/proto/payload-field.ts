@@ -32,6 +32,7 @@ export const PayloadField = {
   clusterMemberAttrSet: 1301,
   downgradeInfoSet: 1302,
   tenantChange: 2000,
+  revisionRaise: 2001,
 } as const;
 
 export type PayloadFieldNumber = (typeof PayloadField)[keyof typeof PayloadField];

@@ -7,6 +7,7 @@
 
 import { broken } from '../../lib/base/assert.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
 import type { Request } from '../../lib/proto/gen/etcdserver.ts';
 import type {
   ClusterMemberAttrSetRequest,
@@ -327,6 +328,9 @@ export class Applier {
         const outcome = membership.applyV2(command.request);
         return outcome === undefined ? { kind: 'done' } : { kind: 'v2', outcome };
       }
+      case 'revisionRaise':
+        this.#raise(command.request.revision);
+        break;
       case 'downgradeVersionTest':
         break;
       default:
@@ -356,6 +360,15 @@ export class Applier {
     const { store } = this.#deps;
     this.#deps.onCompaction(store.scheduleCompaction(revision));
     return { kind: 'compaction', revision: store.revision };
+  }
+
+  /** Only a restore leaves the mark, so the entry has an effect once. */
+  #raise(revision: number): void {
+    const { store, onCompaction } = this.#deps;
+    if (store.backend.get('meta', RAISE_MARK_KEY) === undefined) return;
+    if (!Number.isSafeInteger(revision) || revision <= store.revision) return;
+    store.backend.delete('meta', RAISE_MARK_KEY);
+    onCompaction(store.raiseTo(revision));
   }
 
   #grant(id: bigint, ttlSeconds: number): ApplyResult {

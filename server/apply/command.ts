@@ -14,6 +14,7 @@ import {
   decodeInternalRaftRequest,
   type InternalRaftRequest,
   type RequestHeader,
+  type RevisionRaiseRequest,
   readRequestHeader,
 } from '../../lib/proto/gen/raft-internal.ts';
 import type {
@@ -60,6 +61,7 @@ export type CommandBody =
    */
   | { readonly kind: 'v2'; readonly request: Request }
   | { readonly kind: 'tenantChange'; readonly request: TenantChange }
+  | { readonly kind: 'revisionRaise'; readonly request: RevisionRaiseRequest }
   | AuthCommand
   /** A payload from a later version, which this server cannot apply. */
   | { readonly kind: 'other'; readonly request: InternalRaftRequest };
@@ -192,6 +194,7 @@ const KINDS = [
   'clusterMemberAttrSet',
   'downgradeInfoSet',
   'downgradeVersionTest',
+  'revisionRaise',
   // Must precede authStatus, because its entry carries both.
   'tenantChange',
   ...AUTH_KINDS,

@@ -10,6 +10,7 @@ import { createNodeMetrics } from '../node/metrics.ts';
 import { resetPassword } from '../node/password-reset.ts';
 import { RepairMachine } from '../repair/repair-machine.ts';
 import { refuseSecondCluster } from './boot/missing-members.ts';
+import { raiseRevision } from './boot/raise-revision.ts';
 import { applyRootPassword } from './boot/root-password.ts';
 import { startV2Expiry } from './boot/v2-content.ts';
 import { DiskKeeper } from './disk/disk-keeper.ts';
@@ -251,8 +252,13 @@ export class RunningServer {
     await new Promise<void>((published, reject) => {
       // A member that has stepped back cannot reach a quorum, but must still serve its status.
       disk.onOutage(() => disk.space === 'out' && published());
-      const start = (): void => duties.start(published);
-      const close = (): void => duties.stop();
+      const logger = logging.logger('member/boot/raise-revision.ts');
+      const start = (): Cancel =>
+        raiseRevision(member, links, logger, () => duties.start(published));
+      const close = (cancel: Cancel): void => {
+        cancel();
+        duties.stop();
+      };
       life.start({ name: 'cluster duties', phase: 'duties', start, close }).catch(reject);
     });
     await life.start({ name: 'periodic checks', phase: 'duties', start: () => checks.start() });

@@ -5,6 +5,7 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
@@ -303,6 +304,18 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     assert(this.#ready, 'the store is restored before it is compacted');
     if (revision <= this.#compactRevision) throw new EtcdError('compacted');
     if (revision > this.#revision) throw new EtcdError('futureRev');
+    return this.#compactTo(revision);
+  }
+
+  /**
+   * Skips to `revision`, and compacts everything before it. As with etcd's --bump-revision, a record
+   * of the empty key holds the place.
+   */
+  raiseTo(revision: number): CompactionJob {
+    assert(this.#ready && revision > this.#revision, 'a restored store is raised, never lowered');
+    this.#txn.begin(revision);
+    this.#txn.put(EMPTY_BYTES, EMPTY_BYTES, 0n);
+    this.#txn.end();
     return this.#compactTo(revision);
   }
 

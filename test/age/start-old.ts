@@ -89,6 +89,7 @@ const PROCEDURES: Readonly<Record<string, (side: Side) => Promise<number>>> = {
       `--archive=${side.archive}`,
       `--to-time=${new Date(timeMs).toISOString()}`,
       `--data-dir=${dataDir}`,
+      '--bump-revision=0',
     ];
     const tookMs = await timed(() =>
       mustRun(ETCDUTL_BIN, ['restore', ...args], { timeoutMs: 600_000 }),

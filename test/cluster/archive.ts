@@ -130,7 +130,7 @@ async function restore(
   const dataDir = join(cluster.root, name);
   rmSync(dataDir, { recursive: true, force: true });
   const options = { timeoutMs: RESTORE_TIMEOUT_MS };
-  const flags = [`--archive=${archive}`, `--data-dir=${dataDir}`, ...target];
+  const flags = [`--archive=${archive}`, `--data-dir=${dataDir}`, '--bump-revision=0', ...target];
   await mustRun(ETCDUTL_BIN, ['restore', ...flags], options);
   const told = await mustRun(ETCDUTL_BIN, ['hashkv', dataDir, '--write-out=json'], options);
   const { hash, hashRevision, compactRevision } = JSON.parse(told);

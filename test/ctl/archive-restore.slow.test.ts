@@ -93,7 +93,13 @@ describe('etcdutl restore', () => {
     const agent = await Tool.make('etcd-ts-backup');
     const bucket = `--bucket=${pathToFileURL(join(directory, 'archive')).href}`;
     const at = (time: string, volume: string): ReturnType<Tool['run']> =>
-      agent.run(['restore', `--to-time=${time}`, bucket, `--directory=${join(directory, volume)}`]);
+      agent.run([
+        'restore',
+        `--to-time=${time}`,
+        bucket,
+        '--bump-revision=0',
+        `--directory=${join(directory, volume)}`,
+      ]);
     try {
       const [{ time = '', revision, hashKv } = { revision: 0, hashKv: '' }] = moments;
       const { stdout } = await at(time, 'moment');
@@ -187,6 +193,7 @@ function restore(name: string, ...target: readonly string[]): ReturnType<Tool['r
   rmSync(dataDir, { recursive: true, force: true });
   return utl.run([
     ...['restore', '--archive', join(directory, 'archive'), '--data-dir', dataDir],
+    '--bump-revision=0',
     ...target,
   ]);
 }

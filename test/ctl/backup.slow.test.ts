@@ -185,7 +185,7 @@ describe('in a folder', () => {
     rmSync(join(volume, 'data/member'), { recursive: true });
     writeFileSync(join(volume, 'data/part'), 'x');
     writeFileSync(join(volume, 'snapshot.part'), 'x');
-    expect(await report(args)).toMatchObject({ revision: 5 });
+    expect(await report(args)).toMatchObject({ revision: 1_000_000_005 });
     expect(readdirSync(join(volume, 'data'))).toEqual(['member']);
   });
 });

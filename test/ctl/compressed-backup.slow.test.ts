@@ -88,7 +88,9 @@ it.each(['plain', 'sealed'])('restores the %s backup with each tool', async (nam
   await json(utl, 'snapshot', 'restore', name, KEY, `--data-dir=${name}.dir`);
   await expectSaved(`${name}.dir`);
   const into = [`--directory=${name}.volume`, `--sha256=${saved[name].sha256}`];
-  expect((await json(backup, 'restore', name, BUCKET, KEY, ...into)).hash).toBe(saved.plain.hash);
+  expect(
+    (await json(backup, 'restore', name, BUCKET, KEY, '--bump-revision=0', ...into)).hash,
+  ).toBe(saved.plain.hash);
 });
 
 it('restores an archive whose settings have changed, from each base', async () => {
@@ -97,9 +99,16 @@ it('restores an archive whose settings have changed, from each base', async () =
   }
   const heads = archived('.json').filter((name) => name.includes('/head/'));
   expect(JSON.parse(readFileSync(heads.sort().at(-1), 'utf8')).format).toBe(5);
-  await json(utl, 'restore', '--archive=archive', KEY, '--data-dir=end');
+  await json(utl, 'restore', '--archive=archive', KEY, '--bump-revision=0', '--data-dir=end');
   await expectSaved('end');
-  await json(utl, 'restore', '--archive=archive', '--to-revision=800', '--data-dir=earlier');
+  await json(
+    utl,
+    'restore',
+    '--archive=archive',
+    '--to-revision=800',
+    '--bump-revision=0',
+    '--data-dir=earlier',
+  );
   expect((await json(utl, 'hashkv', 'earlier', '-w', 'json')).hashRevision).toBe(800);
 });
 

@@ -72,6 +72,7 @@ it('stores no plaintext, and restores with each tool', async () => {
   const restored = await json(
     backup,
     'restore',
+    '--bump-revision=0',
     'saved',
     BUCKET,
     WRONG,
@@ -81,7 +82,7 @@ it('stores no plaintext, and restores with each tool', async () => {
   );
   expect(restored.hash).toBe(saved.hash);
   await json(utl, 'snapshot', 'restore', 'saved', KEY, '--data-dir=one');
-  await json(utl, 'restore', '--archive=archive', KEY, '--data-dir=two');
+  await json(utl, 'restore', '--archive=archive', KEY, '--bump-revision=0', '--data-dir=two');
   for (const directory of ['one', 'two']) await expectSaved(directory);
   expect(member.output).toContain('cannot verify the encrypted archive');
 });

@@ -71,7 +71,13 @@ async function salvage(damage: (dataDir: string) => void) {
   const saved = await utl.run(['snapshot', 'salvage', `${dataDir}.db`, `--data-dir=${dataDir}`]);
   expect(saved.status, saved.stderr).toBe(0);
   expect(contentOf(dataDir).join() === before.join(), 'the directory is unchanged').toBe(true);
-  await utl.run(['snapshot', 'restore', `${dataDir}.db`, `--data-dir=${dataDir}.restored`]);
+  await utl.run([
+    'snapshot',
+    'restore',
+    `${dataDir}.db`,
+    `--data-dir=${dataDir}.restored`,
+    '--bump-revision=0',
+  ]);
   const { kvs, header } = await withMember(`${dataDir}.restored`, (client) =>
     client.kv.get('', { prefix: true }),
   );

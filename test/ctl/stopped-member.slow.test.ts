@@ -70,30 +70,36 @@ it.each(['save', 'salvage'])('snapshot %s applies the log, wherever it is', asyn
   expect(fs.readdirSync(utl.directory).join()).not.toMatch(/etcd-store|\.part/);
 });
 
-it.each(['ours', 'Go etcd'])('only a salvage reads a member of %s without its log', async (kind) => {
-  const dataDir = copy();
-  if (kind !== 'ours') await utl.run(['swap-back', `--data-dir=${dataDir}`]);
-  fs.renameSync(`${dataDir}/member/wal`, `${dataDir}.wal`);
-  for (const command of [
-    ['snapshot', 'save', `${dataDir}.db`, `--data-dir=${dataDir}`],
-    ['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`],
-    ['snapshot', 'status', dataDir],
-    ['hashkv', dataDir],
-  ]) {
-    const { status, stderr } = await utl.run(command);
-    expect([status, stderr]).toEqual([1, expect.stringMatching(/no log in .*--wal-dir.*salvage/)]);
-  }
-  expect(['db', 'restored'].filter((end) => fs.existsSync(`${dataDir}.${end}`))).toEqual([]);
-  expect(await contentOf(dataDir, `--wal-dir=${dataDir}.wal`)).toEqual(wanted);
+it.each(['ours', 'Go etcd'])(
+  'only a salvage reads a member of %s without its log',
+  async (kind) => {
+    const dataDir = copy();
+    if (kind !== 'ours') await utl.run(['swap-back', `--data-dir=${dataDir}`]);
+    fs.renameSync(`${dataDir}/member/wal`, `${dataDir}.wal`);
+    for (const command of [
+      ['snapshot', 'save', `${dataDir}.db`, `--data-dir=${dataDir}`],
+      ['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`],
+      ['snapshot', 'status', dataDir],
+      ['hashkv', dataDir],
+    ]) {
+      const { status, stderr } = await utl.run(command);
+      expect([status, stderr]).toEqual([
+        1,
+        expect.stringMatching(/no log in .*--wal-dir.*salvage/),
+      ]);
+    }
+    expect(['db', 'restored'].filter((end) => fs.existsSync(`${dataDir}.${end}`))).toEqual([]);
+    expect(await contentOf(dataDir, `--wal-dir=${dataDir}.wal`)).toEqual(wanted);
 
-  const { stdout } = await save('salvage', dataDir);
-  expect(stdout).toMatch(/^lost: .*there is no log in/m);
-  expect(stdout).not.toContain('no damage found\n');
-  expect((await contentOf(`${dataDir}.db`)).revision).toBe(wanted.revision - LOGGED_WRITES);
-  if (kind === 'ours') return;
-  const bare = ['restore', `${dataDir}/member/snap/db`, '--skip-hash-check', '--data-dir=bare'];
-  expect((await utl.run(['snapshot', ...bare])).status).toBe(0);
-});
+    const { stdout } = await save('salvage', dataDir);
+    expect(stdout).toMatch(/^lost: .*there is no log in/m);
+    expect(stdout).not.toContain('no damage found\n');
+    expect((await contentOf(`${dataDir}.db`)).revision).toBe(wanted.revision - LOGGED_WRITES);
+    if (kind === 'ours') return;
+    const bare = ['restore', `${dataDir}/member/snap/db`, '--skip-hash-check', '--data-dir=bare'];
+    expect((await utl.run(['snapshot', ...bare])).status).toBe(0);
+  },
+);
 
 it('refuses the log that a member left behind when it got a --wal-dir', async () => {
   const dataDir = copy();
@@ -103,7 +109,13 @@ it('refuses the log that a member left behind when it got a --wal-dir', async ()
 
 it('hashkv and restore apply it too, also to the database of Go etcd', async () => {
   const dataDir = copy();
-  await utl.run(['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`, '--bump-revision=0']);
+  await utl.run([
+    'snapshot',
+    'restore',
+    dataDir,
+    `--data-dir=${dataDir}.restored`,
+    '--bump-revision=0',
+  ]);
   expect(await contentOf(`${dataDir}.restored`)).toEqual(wanted);
   expect((await utl.run(['swap-back', `--data-dir=${dataDir}`])).status).toBe(0);
   expect(await contentOf(dataDir)).toEqual(wanted);

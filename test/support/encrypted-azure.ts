@@ -109,6 +109,7 @@ async function check(
     run(
       'etcd-ts-backup',
       'restore',
+      '--bump-revision=0',
       ...args,
       `--age-identity-file=${directory}/${key}`,
       `--directory=${directory}/${key}.volume`,

@@ -132,6 +132,7 @@ async function checkAll(steps: Tally, setting: Setting): Promise<void> {
         `--archive=s3://${s3.bucket}/log`,
         ...bucket,
         `--data-dir=${restored}`,
+        '--bump-revision=0',
       );
       const [live] = JSON.parse(await ctl('endpoint', 'hashkv', '--write-out=json'));
       const { hash } = JSON.parse(await run('etcdutl', 'hashkv', restored, '--write-out=json'));

@@ -4,10 +4,12 @@ import { allocateBytes } from '../../base/slab.ts';
 import { DecodeError, Reader } from '../reader.ts';
 import {
   sizeId,
+  sizeInt64,
   sizeString,
   sizeUint32,
   sizeUint64,
   writeId,
+  writeInt64,
   writeString,
   writeUint32,
   writeUint64,
@@ -337,6 +339,7 @@ export interface InternalRaftRequest {
   readonly clusterMemberAttrSet: ClusterMemberAttrSetRequest | undefined;
   readonly downgradeInfoSet: DowngradeInfoSetRequest | undefined;
   readonly tenantChange: TenantChange | undefined;
+  readonly revisionRaise: RevisionRaiseRequest | undefined;
   readonly downgradeVersionTest: DowngradeVersionTestRequest | undefined;
 }
 
@@ -375,6 +378,7 @@ export function createInternalRaftRequest(partial: Partial<InternalRaftRequest> 
     clusterMemberAttrSet: partial.clusterMemberAttrSet,
     downgradeInfoSet: partial.downgradeInfoSet,
     tenantChange: partial.tenantChange,
+    revisionRaise: partial.revisionRaise,
     downgradeVersionTest: partial.downgradeVersionTest,
   };
 }
@@ -414,6 +418,7 @@ export function readInternalRaftRequest(r: Reader, end: number): InternalRaftReq
   let clusterMemberAttrSet: ClusterMemberAttrSetRequest | undefined;
   let downgradeInfoSet: DowngradeInfoSetRequest | undefined;
   let tenantChange: TenantChange | undefined;
+  let revisionRaise: RevisionRaiseRequest | undefined;
   let downgradeVersionTest: DowngradeVersionTestRequest | undefined;
   while (r.pos < end) {
     const tag = r.tag();
@@ -582,6 +587,11 @@ export function readInternalRaftRequest(r: Reader, end: number): InternalRaftReq
         r.depth--;
         break;
       }
+      case 16010: {
+        revisionRaise = readRevisionRaiseRequest(r, r.open());
+        r.depth--;
+        break;
+      }
       case 79202: {
         downgradeVersionTest = readDowngradeVersionTestRequest(r, r.open());
         r.depth--;
@@ -592,7 +602,7 @@ export function readInternalRaftRequest(r: Reader, end: number): InternalRaftReq
     }
   }
   if (r.pos !== end) throw new DecodeError('InternalRaftRequest: field beyond the end');
-  return { id, v2, range, put, deleteRange, txn, compaction, leaseGrant, leaseRevoke, alarm, leaseCheckpoint, header, authEnable, authDisable, authenticate, authStatus, authUserAdd, authUserDelete, authUserGet, authUserChangePassword, authUserGrantRole, authUserRevokeRole, authUserList, authRoleList, authRoleAdd, authRoleDelete, authRoleGet, authRoleGrantPermission, authRoleRevokePermission, clusterVersionSet, clusterMemberAttrSet, downgradeInfoSet, tenantChange, downgradeVersionTest };
+  return { id, v2, range, put, deleteRange, txn, compaction, leaseGrant, leaseRevoke, alarm, leaseCheckpoint, header, authEnable, authDisable, authenticate, authStatus, authUserAdd, authUserDelete, authUserGet, authUserChangePassword, authUserGrantRole, authUserRevokeRole, authUserList, authRoleList, authRoleAdd, authRoleDelete, authRoleGet, authRoleGrantPermission, authRoleRevokePermission, clusterVersionSet, clusterMemberAttrSet, downgradeInfoSet, tenantChange, revisionRaise, downgradeVersionTest };
 }
 
 export function decodeInternalRaftRequest(
@@ -732,6 +742,10 @@ export function sizeInternalRaftRequest(m: InternalRaftRequest): number {
   }
   if (m.tenantChange !== undefined) {
     const inner = sizeTenantChange(m.tenantChange);
+    size += 2 + sizeUint32(inner) + inner;
+  }
+  if (m.revisionRaise !== undefined) {
+    const inner = sizeRevisionRaiseRequest(m.revisionRaise);
     size += 2 + sizeUint32(inner) + inner;
   }
   if (m.downgradeVersionTest !== undefined) {
@@ -929,6 +943,12 @@ export function writeInternalRaftRequest(m: InternalRaftRequest, out: Uint8Array
     o = writeUint32(sizeTenantChange(m.tenantChange), out, o);
     o = writeTenantChange(m.tenantChange, out, o);
   }
+  if (m.revisionRaise !== undefined) {
+    out[o++] = 138;
+    out[o++] = 125;
+    o = writeUint32(sizeRevisionRaiseRequest(m.revisionRaise), out, o);
+    o = writeRevisionRaiseRequest(m.revisionRaise, out, o);
+  }
   if (m.downgradeVersionTest !== undefined) {
     out[o++] = 226;
     out[o++] = 234;
@@ -942,6 +962,63 @@ export function writeInternalRaftRequest(m: InternalRaftRequest, out: Uint8Array
 export function encodeInternalRaftRequest(m: InternalRaftRequest): Uint8Array {
   const out = allocateBytes(sizeInternalRaftRequest(m));
   writeInternalRaftRequest(m, out, 0);
+  return out;
+}
+
+export interface RevisionRaiseRequest {
+  readonly revision: number;
+}
+
+export function createRevisionRaiseRequest(partial: Partial<RevisionRaiseRequest> = {}): RevisionRaiseRequest {
+  return {
+    revision: partial.revision ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readRevisionRaiseRequest(r: Reader, end: number): RevisionRaiseRequest {
+  let revision = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8: {
+        revision = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('RevisionRaiseRequest: field beyond the end');
+  return { revision };
+}
+
+export function decodeRevisionRaiseRequest(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): RevisionRaiseRequest {
+  return readRevisionRaiseRequest(new Reader(bytes, start, end), end);
+}
+
+export function sizeRevisionRaiseRequest(m: RevisionRaiseRequest): number {
+  let size = 0;
+  if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  return size;
+}
+
+export function writeRevisionRaiseRequest(m: RevisionRaiseRequest, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.revision !== 0) {
+    out[o++] = 8;
+    o = writeInt64(m.revision, out, o);
+  }
+  return o;
+}
+
+export function encodeRevisionRaiseRequest(m: RevisionRaiseRequest): Uint8Array {
+  const out = allocateBytes(sizeRevisionRaiseRequest(m));
+  writeRevisionRaiseRequest(m, out, 0);
   return out;
 }
 

@@ -1,5 +1,5 @@
 // Backups and restores: docs/backup.md, docs/restore.md and docs/archive.md.
-import { doesNotMatch, match, ok, rejects } from 'node:assert';
+import { match, ok, rejects } from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -111,23 +111,16 @@ async function restore(
   cluster.write();
   await cluster.each((machine) => machine.follow(STEPS.start, /started/));
   await cluster.check();
-  for (const output of outputs) {
-    match(output, /"members":"infra1=.*,infra2=.*,infra3=/);
-    doesNotMatch(output, /fewer members/);
-  }
-  for (const { log } of cluster.members) doesNotMatch(log, /missing-members/);
+  for (const output of outputs) match(output, /"members":"infra1=.*,infra2=.*,infra3=/);
 }
 
-/** The mistake that the page warns of. */
+/** The mistake that the page describes. */
 async function restoreAlone(cluster: Cluster, command: string): Promise<void> {
   const { first } = cluster;
   await cluster.each((machine) => machine.sh('systemctl kill etcd; rm -r /var/lib/etcd'));
-  match(
-    await first.sh(`${command} --data-dir /var/lib/etcd`),
-    /"warn".*"source-members":3,"restored-members":1/,
-  );
-  await first.sh('systemctl start etcd');
-  match(first.log, /"warn".*"missing-members":"infra1,infra2,infra3"/);
+  await first.sh(`${command} --data-dir /var/lib/etcd`);
+  await rejects(first.sh('systemctl start etcd'));
+  match(first.log, /infra1, infra2, infra3, but the data directory was restored as a cluster of 1/);
 }
 
 async function archiveInS3(site: Site): Promise<void> {

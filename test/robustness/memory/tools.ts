@@ -62,7 +62,7 @@ export function runTools(
     };
     const [bucket, recipient, identity] = toolFlags(own);
     const restore = ['restore', ...bucket, identity, `--directory=${volume}`, '--member=m'];
-    restore.push(`--peer-url=${member.peerUrl}`, '--initial-cluster-token=t');
+    restore.push(`--peer-url=${member.peerUrl}`, '--initial-cluster-token=t', '--bump-revision=0');
     const source = `--endpoints=${member.url}`;
     await tool('check', ['check-source', source, `--peer-urls=${member.peerUrl}`]);
     const save = ['save', 'saved', ...bucket, recipient, source, `--scratch=${volume}`];

@@ -53,7 +53,12 @@ async function restored(...args: readonly string[]): Promise<ServerProcess> {
   const member = await prepare();
   const peer = `http://127.0.0.1:${member.peerPort}`;
   const cluster = [`--initial-cluster=default=${peer}`, `--initial-advertise-peer-urls=${peer}`];
-  const end = await utl.run([...args, `--data-dir=${member.dataDir}`, ...cluster]);
+  const end = await utl.run([
+    ...args,
+    '--bump-revision=0',
+    `--data-dir=${member.dataDir}`,
+    ...cluster,
+  ]);
   expect(end).toMatchObject({ status: 0 });
   await member.restart();
   return member;

@@ -1,0 +1,48 @@
+// Raises the revision of a restored cluster before any of its members serves; see
+// lib/base/revision-raise.ts. Every member proposes it, and only the first entry has an effect.
+
+import type { Logger } from '../../../lib/base/logger.ts';
+import { RAISE_MARK_KEY, raisedRevision } from '../../../lib/base/revision-raise.ts';
+import { encodeRevisionRaiseRequest } from '../../../lib/proto/gen/raft-internal.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import type { MemberLinks } from '../parts/member-edges.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+type Member = Parts<'host' | 'config' | 'store' | 'membership' | 'node' | 'snapshots'>;
+
+/** Calls `done` once the member may publish its client URLs. Returns the function that stops it. */
+export function raiseRevision(
+  member: Member,
+  { hasGoPeer }: Pick<MemberLinks, 'hasGoPeer'>,
+  logger: Logger,
+  done: () => void,
+): () => void {
+  const { config, host, node, store } = member;
+  let isStopped = false;
+  const retry = (): void => void host.scheduler.after(config.heartbeatIntervalMs, attempt);
+  const attempt = (): void => {
+    if (isStopped) return;
+    // Go etcd cannot apply the entry. By the time there is a leader, the peers have connected.
+    if (!store.isReady || node.leader === 0n) retry();
+    else if (isDue(member) && hasGoPeer?.() !== true) {
+      const revision = raisedRevision(store.revision, host.clock.wallMs());
+      node.proposeOwn(PayloadField.revisionRaise, encodeRevisionRaiseRequest({ revision }), retry);
+    } else {
+      // A member that starts later gets a snapshot in place of the entry.
+      member.snapshots.forgetHistory();
+      logger.info('the restored cluster begins to serve', { revision: store.revision });
+      done();
+    }
+  };
+  if (isDue(member)) attempt();
+  else done();
+  return () => {
+    isStopped = true;
+  };
+}
+
+/** The mark outlives a start of Go etcd, and means nothing once a member has served. */
+function isDue({ store, membership }: Member): boolean {
+  if (store.backend.get('meta', RAISE_MARK_KEY) === undefined) return false;
+  return membership.members().every(({ clientUrls }) => clientUrls.length === 0);
+}
