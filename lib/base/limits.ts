@@ -101,7 +101,7 @@ export const ATTENDING_TICK_MS = 25;
  */
 export const ATTENDING_TICK_MS_MAX = 125;
 
-/** What a restore adds to the revision: etcd's advice, enough for a week of 1,500 writes a second. */
+/** What a restore adds to the revision: etcd's advice, a week of 1,500 writes a second. */
 export const RESTORE_BUMP = 1_000_000_000;
 
 /** The pace of the revisions that restored clusters take from the clock. No cluster sustains it. */

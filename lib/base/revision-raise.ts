@@ -1,7 +1,7 @@
 // Chooses the revision of a restored cluster, so that none is used twice. A restore cannot know how
-// far the lost cluster had come, or an earlier restore of the same source, but the clock is ahead of
-// both. The machines of one restore read it at different times, so the restore only leaves a mark,
-// and the members agree on the revision through their log before they serve.
+// far the lost cluster had come, or an earlier restore of the same source, but the clock is ahead
+// of both. The machines of one restore read it at different times, so the restore only leaves a
+// mark, and the members agree on the revision through their log before they serve. See ADR 29.
 
 import { utf8Bytes } from './bytes.ts';
 import { CLOCK_EPOCH_MS, CLOCK_REVISION_MIN, RESTORE_BUMP, REVISIONS_PER_MS } from './limits.ts';

@@ -18,27 +18,30 @@ export function raiseRevision(
   done: () => void,
 ): () => void {
   const { config, host, node, store } = member;
-  let isStopped = false;
-  const retry = (): void => void host.scheduler.after(config.heartbeatIntervalMs, attempt);
-  const attempt = (): void => {
-    if (isStopped) return;
+  if (!isDue(member)) {
+    done();
+    return () => undefined;
+  }
+  let isProposing = false;
+  // It polls, because a proposal gets no response if a snapshot brings the raised revision.
+  const cancel = host.scheduler.every(config.heartbeatIntervalMs, () => {
     // Go etcd cannot apply the entry. By the time there is a leader, the peers have connected.
-    if (!store.isReady || node.leader === 0n) retry();
-    else if (isDue(member) && hasGoPeer?.() !== true) {
-      const revision = raisedRevision(store.revision, host.clock.wallMs());
-      node.proposeOwn(PayloadField.revisionRaise, encodeRevisionRaiseRequest({ revision }), retry);
-    } else {
+    if (!store.isReady || node.leader === 0n) return;
+    if (!isDue(member) || hasGoPeer?.() === true) {
+      cancel();
       // A member that starts later gets a snapshot in place of the entry.
       member.snapshots.forgetHistory();
       logger.info('the restored cluster begins to serve', { revision: store.revision });
       done();
+    } else if (!isProposing) {
+      isProposing = true;
+      const revision = raisedRevision(store.revision, host.clock.wallMs());
+      node.proposeOwn(PayloadField.revisionRaise, encodeRevisionRaiseRequest({ revision }), () => {
+        isProposing = false;
+      });
     }
-  };
-  if (isDue(member)) attempt();
-  else done();
-  return () => {
-    isStopped = true;
-  };
+  });
+  return cancel;
 }
 
 /** The mark outlives a start of Go etcd, and means nothing once a member has served. */

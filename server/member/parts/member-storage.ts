@@ -54,7 +54,7 @@ export interface MemberStorage {
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
   finishTakeover(logger: Logger): void;
-  /** Puts the bbolt database back and deletes its copy. For closed storage, after a failed start. */
+  /** Puts the bbolt database back and deletes its copy. For after a failed start has stopped. */
   readonly undoTakeover?: (() => void) | undefined;
   /** Converts a store of an older format, while the member serves. A rejection is fatal. */
   upgrade?(): Promise<void>;
