@@ -10,7 +10,6 @@ import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
 import type { Request } from '../../lib/proto/gen/etcdserver.ts';
 import type {
-  ClusterMemberAttrSetRequest,
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
 } from '../../lib/proto/gen/membership.ts';
@@ -32,7 +31,7 @@ import type { MvccStore } from '../mvcc/store.ts';
 import type { V2Outcome } from '../v2/store.ts';
 import { type Applied, ApplyJob, type Steps } from './apply-job.ts';
 import { applyAuth, isAuthCommand } from './auth-command.ts';
-import type { AuthCommand, Command } from './command.ts';
+import type { AuthCommand, Command, Publication } from './command.ts';
 import { commandRows, comparisonCost, isPlainTxn, valuesAtOnce } from './command-rows.ts';
 import { KeyWriter } from './key-writer.ts';
 import { APPLY_ROWS_MAX, COMPARISON_COST_MAX } from './limits.ts';
@@ -48,7 +47,7 @@ import { applyTxnInSteps, deleteRangeInSteps } from './txn-steps.ts';
 /** The membership's side of replicated commands. */
 export interface MembershipPort {
   setClusterVersion(request: ClusterVersionSetRequest): void;
-  setMemberAttributes(request: ClusterMemberAttrSetRequest): void;
+  setMemberAttributes(request: Publication): void;
   setDowngradeInfo(request: DowngradeInfoSetRequest): void;
   /**
    * Applies a v2 request: a user's key operation, or a membership update from a 3.5 member. Returns

@@ -39,6 +39,9 @@ import type { TenantChange } from '../../lib/proto/gen/tenants.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 import type { Identity } from '../auth/types.ts';
 
+/** A member's name and URLs, with the ID of the request, which no other history repeats. */
+export type Publication = ClusterMemberAttrSetRequest & { readonly id?: bigint };
+
 /** One command; `request` is the payload. */
 export type CommandBody =
   | { readonly kind: 'range'; readonly request: RangeRequest }
@@ -51,7 +54,7 @@ export type CommandBody =
   | { readonly kind: 'leaseCheckpoint'; readonly request: LeaseCheckpointRequest }
   | { readonly kind: 'alarm'; readonly request: AlarmRequest }
   | { readonly kind: 'clusterVersionSet'; readonly request: ClusterVersionSetRequest }
-  | { readonly kind: 'clusterMemberAttrSet'; readonly request: ClusterMemberAttrSetRequest }
+  | { readonly kind: 'clusterMemberAttrSet'; readonly request: Publication }
   | { readonly kind: 'downgradeInfoSet'; readonly request: DowngradeInfoSetRequest }
   /** etcd: tests of downgrades put it into the log; it changes nothing. */
   | { readonly kind: 'downgradeVersionTest'; readonly request: DowngradeVersionTestRequest }
@@ -205,6 +208,9 @@ function decodeColdCommand(data: Uint8Array): Command {
   const message = decodeInternalRaftRequest(data);
   if (message.v2 !== undefined) return { kind: 'v2', request: message.v2 };
   for (const kind of KINDS) {
+    if (kind === 'clusterMemberAttrSet' && message[kind] !== undefined) {
+      return { kind, request: { ...message[kind], id: message.header?.id ?? message.id } };
+    }
     const request = message[kind];
     // Each kind's request has the type of the field of that name: the compiler cannot follow the
     // pairs.

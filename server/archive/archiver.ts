@@ -13,6 +13,7 @@ import { BaseKeeper, type BaseKeeperDeps } from './base-keeper.ts';
 import type { BaseSource } from './base-writer.ts';
 import { isFailure, joined, putBytes } from './bucket-bytes.ts';
 import { isMarked } from './entry-mark.ts';
+import { claimFolder, FolderError, isEncrypted, plaintextError } from './folder-claim.ts';
 import { CLOCK_STEP_MS_MAX, LAG_WARNING_MS, ROUND_REMOVALS_MAX, STOP_MS_MAX } from './limits.ts';
 import {
   encryptedSegmentName,
@@ -35,6 +36,8 @@ export interface ArchivedMember {
   isLeader(): boolean;
   /** Resolves when everything committed anywhere before the call is applied here; or rejects. */
   confirm(): Promise<void>;
+  /** Identifies a cluster that began empty; see folder-claim.ts. */
+  origin?(): string | undefined;
   /** The HashKV results of past compactions. */
   digests(): readonly Digest[];
   databaseBytes(): number;
@@ -179,10 +182,13 @@ export class Archiver {
       this.#hasFailed = true;
       metrics.isDenied.set(isFailure(error, 'denied') ? 1 : 0);
       metrics.failures.inc();
-      logger.warn('failed to write to the archive; retrying', {
-        error,
-        'archived-until': new Date(clock.wallMs() - this.#lagMs()).toISOString(),
-      });
+      logger[error instanceof FolderError ? 'error' : 'warn'](
+        'failed to write to the archive; retrying',
+        {
+          error,
+          'archived-until': new Date(clock.wallMs() - this.#lagMs()).toISOString(),
+        },
+      );
     }
     if (!member.isLeader()) this.#caughtUpMs = clock.monotonicMs();
   }
@@ -192,7 +198,8 @@ export class Archiver {
     const { term } = recent.lastPosition;
     // Others may have led since the last round, and written heads and chains.
     if (this.#chain?.term !== term || this.#chain.isClosed) this.#closeChain();
-    const known = this.#chain ?? (await this.#readHead());
+    await this.#claim();
+    const known = this.#chain ?? (await this.#readHeadToContinue());
     const [askedMs, askedAtMs] = [clock.wallMs(), clock.monotonicMs()];
     const appliedIndex = recent.lastPosition.index;
     if (!(await this.#stillLeads(term))) return;
@@ -257,12 +264,29 @@ export class Archiver {
         logger.error('the head of the archive is damaged', { error: damage });
       metrics.chains.inc();
     }
-    if (head?.keySet !== undefined && chain.keySet === undefined) {
-      logger.warn('the archive was encrypted, and this member continues it without encryption');
-    }
     this.#bases.adopt(chain);
     this.#chain = chain;
     return chain;
+  }
+
+  async #claim(): Promise<void> {
+    const origin = this.#deps.member.origin?.();
+    if (origin === undefined) return;
+    const own = { origin, chain: this.#chain?.chain, startMs: this.#start.timeMs };
+    await claimFolder({ ...this.#deps, ...own }).catch((error: unknown) => {
+      // This also stops a survey before it deletes.
+      if (error instanceof FolderError) this.#closeChain();
+      throw error;
+    });
+  }
+
+  /** A base in plaintext would also give away every value that was archived encrypted. */
+  async #readHeadToContinue(): Promise<Heads> {
+    const { bucket, writer } = this.#deps;
+    const found = await this.#readHead();
+    if (writer.keySet !== undefined || !(await isEncrypted(bucket, writer, found.head)))
+      return found;
+    throw plaintextError(writer);
   }
 
   #readHead(): Promise<Heads> {

@@ -107,6 +107,13 @@ export const LAG_WARNING_MS = 15_000;
 /** A member that stops gives the last entries this long to reach the archive. */
 export const STOP_MS_MAX = 3_000;
 
+/**
+ * How long a start waits for a look at the archive, which takes three small requests. A member that
+ * would found an empty cluster waits longer, since no client depends on it yet.
+ */
+export const LOOK_MS_MAX = 2_000;
+export const FIRST_LOOK_MS_MAX = 5_000;
+
 /** Entries that a replay applies per batch. */
 export const REPLAY_STEP_ENTRIES = 1_000;
 

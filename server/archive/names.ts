@@ -2,6 +2,7 @@
 // written only once, because it identifies its writer.
 //
 //   <cluster id>/head/<epoch>-<round>.json               the archive's end; the newest applies
+//   <cluster id>/claims/<origin>.json                    a cluster that began empty may write here
 //   <cluster id>/<chain>/<index>-<term>-<member>.db      a base: a snapshot
 //   <cluster id>/<chain>/<index>-<term>-<member>.json    its metadata, written after it
 //   <cluster id>/<chain>/<first index>-<last index>-<last term>-<member>.log    a segment
@@ -84,6 +85,15 @@ export function headsPath(cluster: string): string {
 /** Format 2 had a running number in place of the epoch, and the member in place of the round. */
 export function headName({ clusterId }: Writer, epoch: number, round: number = 0): string {
   return `${headsPath(formatId(clusterId))}${hex16(epoch)}-${hex16(round)}.json`;
+}
+
+/** Where clusters claim the folder; see folder-claim.ts. */
+export function claimsPath({ clusterId }: Pick<Writer, 'clusterId'>): string {
+  return `${formatId(clusterId)}/claims/`;
+}
+
+export function claimName(cluster: Pick<Writer, 'clusterId'>, origin: string): string {
+  return `${claimsPath(cluster)}${origin}.json`;
 }
 
 /** Where the records of chains are that have no head yet. Earlier releases do not look there. */

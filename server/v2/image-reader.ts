@@ -20,6 +20,7 @@ export function parseImage(data: Uint8Array): V2Image {
   return {
     index: readIndex(store['CurrentIndex'], 'CurrentIndex'),
     nodes: nodes.filter(({ name }) => name !== MEMBERSHIP),
+    origin: 'Origin' in store ? readString(store['Origin'], 'Origin') : undefined,
   };
 }
 

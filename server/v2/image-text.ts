@@ -10,11 +10,13 @@ import { type NodeText, treeText } from './tree-text.ts';
 const ROOT_FIELDS = `"Path":"/","CreatedIndex":0,"ModifiedIndex":0,"ExpireTime":"${GO_TIME_ZERO}"`;
 
 /** In pieces; `membershipNode` is the node "/0" as JSON. */
-export function* imageText({ index, nodes }: V2Image, membershipNode: string): Generator<string> {
+export function* imageText(image: V2Image, membershipNode: string): Generator<string> {
+  const { index, nodes, origin } = image;
   yield `{"Root":{${ROOT_FIELDS},"Value":"","Children":{"0":${membershipNode}`;
   if (nodes.length > 0) yield ',';
   yield* treeText(nodes, '/', { text: IMAGE_TEXT, isSorted: false });
-  yield `}},"CurrentIndex":${index},"CurrentVersion":2}`;
+  const own = origin === undefined ? '' : `,"Origin":${goJsonString(origin)}`;
+  yield `}},"CurrentIndex":${index},"CurrentVersion":2${own}}`;
 }
 
 const IMAGE_TEXT: NodeText = {

@@ -58,6 +58,7 @@ export interface V2Image {
   readonly index: number;
   /** The directories at the top. */
   readonly nodes: readonly Picture[];
+  readonly origin?: string | undefined;
 }
 
 /** Directories that are always there. */
@@ -73,6 +74,13 @@ const ALONE = { depth: 'none', hidden: false } as const;
 const WHOLE = { depth: 'all', hidden: true } as const;
 
 export class V2Store {
+  /**
+   * Tells apart clusters that began empty under one ID: the request ID of the first publication in
+   * their log, and empty until then. Not in etcd. It is kept here because Raft snapshots bring this
+   * store to every new member, while backups lack it, so that a restored cluster has none. etcd and
+   * releases up to 0.7.0 drop it from their snapshots.
+   */
+  origin: string | undefined = undefined;
   readonly stats: V2Stats = new V2Stats();
   readonly #nowNs: () => bigint;
   readonly #history: EventHistory = new EventHistory();
@@ -220,11 +228,13 @@ export class V2Store {
 
   image(): V2Image {
     const { root } = this.#tree;
-    return { index: this.#index, nodes: pictureOf(root, '/', WHOLE).children ?? [] };
+    const nodes = pictureOf(root, '/', WHOLE).children ?? [];
+    return { index: this.#index, nodes, origin: this.origin };
   }
 
   /** Replaces all content and ends all watches, so that clients retry. */
-  restore({ index, nodes }: V2Image): void {
+  restore({ index, nodes, origin }: V2Image): void {
+    this.origin = origin;
     this.#tree = newTree();
     this.#index = index;
     this.#history.clear(index + 1);

@@ -31,7 +31,7 @@ import type { MemberStorage } from '../parts/member-storage.ts';
 import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
 
 type Member = Parts<
-  'config' | 'storage' | 'store' | 'membership' | 'node' | 'exports' | 'registry' | 'archive'
+  'config' | 'storage' | 'store' | 'membership' | 'v2' | 'node' | 'exports' | 'registry' | 'archive'
 >;
 
 /**
@@ -126,7 +126,7 @@ function openVerifier(
 }
 
 function archivedMember(parts: Member): ArchivedMember {
-  const { node, store, storage } = parts;
+  const { node, store, storage, v2 } = parts;
   return {
     isLeader: () => node.isLeader && node.appliedTerm === node.term,
     confirm: () =>
@@ -136,6 +136,7 @@ function archivedMember(parts: Member): ArchivedMember {
           onReadable: (error) => (error === undefined ? resolve() : reject(error)),
         });
       }),
+    origin: () => v2.origin || undefined,
     digests: () => store.compactionHashes(),
     databaseBytes: () => storage.backend.sizeInUseBytes(),
     openBase: () => openBase(parts),

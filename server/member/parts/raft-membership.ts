@@ -44,8 +44,13 @@ export function createRaftMembership(
     v2.passMembership(1);
     if (before !== undefined && compareMinorVersions(version, before) < 0) onLowered();
   };
+  const noteOrigin = (requestId: bigint | undefined): void => {
+    if (v2.origin === '') v2.origin = requestId?.toString(16);
+  };
   return {
     applyConfChange: (change): EtcdError | undefined => {
+      // The first entry of a cluster that began empty. A restored one begins with a snapshot.
+      if (v2.index === 0 && membership.members().length === 0) v2.origin = '';
       const outcome = membership.applyConfChange(change);
       if (outcome.kind !== 'refused') {
         // etcd: a removal also records the ID as removed, which is a second change.
@@ -63,7 +68,8 @@ export function createRaftMembership(
     commandProblem,
     recordConfState: (confState) => membership.saveConfState(confState),
     setClusterVersion: ({ ver }) => setClusterVersion(ver),
-    setMemberAttributes: ({ memberId, memberAttributes }) => {
+    setMemberAttributes: ({ id, memberId, memberAttributes }) => {
+      noteOrigin(id);
       assert(memberAttributes !== undefined, 'attributes of a member are missing');
       setAttributes(memberId, {
         name: memberAttributes.name,
@@ -71,6 +77,7 @@ export function createRaftMembership(
       });
     },
     applyV2: (request) => {
+      noteOrigin(request.id);
       const put = request.method === 'PUT' ? parseV2Put(request.path, request.val) : undefined;
       if (put === undefined) return applyV2Request(v2, request);
       if (put.kind === 'attributes') setAttributes(put.id, put.attributes);

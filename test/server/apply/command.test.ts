@@ -43,13 +43,17 @@ const payloads: Partial<InternalRaftRequest>[] = [
 describe('payloads', () => {
   it.each(payloads)('%o', (payload) => {
     const [kind, request] = Object.entries(payload)[0] ?? [];
+    const command = (id: bigint) => ({
+      kind,
+      request: payload.clusterMemberAttrSet ? { ...payload.clusterMemberAttrSet, id } : request,
+    });
     for (const header of [HEADER, undefined]) {
       const data = encodeInternalRaftRequest(createInternalRaftRequest({ ...payload, header }));
-      expect(decodeCommand(data)).toEqual({ kind, request });
+      expect(decodeCommand(data)).toEqual(command(header?.id ?? 0n));
     }
     // The id that v2 requests had stands in front of the payload.
     const data = encodeInternalRaftRequest(createInternalRaftRequest({ ...payload, id: 5n }));
-    expect(decodeCommand(data)).toEqual({ kind, request });
+    expect(decodeCommand(data)).toEqual(command(5n));
   });
 
   it('of authentication and of later versions are told apart', () => {

@@ -48,6 +48,7 @@ interface WorldOptions {
   readonly verifies?: boolean;
   readonly limits?: RecentLogLimits;
   readonly hasRaftLog?: boolean;
+  readonly origin?: string;
 }
 
 export class ArchiveWorld {
@@ -56,6 +57,8 @@ export class ArchiveWorld {
   /** By which the wall clock is wrong. */
   skewMs = 0;
   leader = 0;
+  /** Undefined for a cluster that was restored, or founded by an earlier release. */
+  origin: string | undefined = undefined;
   /** Takes effect at the next restart. */
   recipients: readonly string[] = [];
   /** For restores and verifications. */
@@ -74,6 +77,7 @@ export class ArchiveWorld {
   private constructor(options: WorldOptions) {
     this.#options = options;
     this.recipients = options.recipients ?? [];
+    this.origin = options.origin;
   }
 
   /** With a first base and a head. */
@@ -198,6 +202,7 @@ export class ArchiveWorld {
         member: {
           isLeader: () => this.leader === number,
           confirm: () => Promise.resolve(),
+          origin: () => this.origin,
           digests: () => [],
           databaseBytes: () => 0,
           openBase: async () => {

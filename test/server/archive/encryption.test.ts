@@ -29,7 +29,7 @@ function put(world: ArchiveWorld, id: bigint, value: string): void {
   );
 }
 
-it('encryption is switched on, rotated and switched off without a gap, and names the keys for each time', async () => {
+it('encryption is switched on and rotated without a gap, and names the keys for each time', async () => {
   const world = await ArchiveWorld.start();
   expect(headOf(world).format).toBe(3);
   await switchTo(world, 'old');
@@ -50,10 +50,31 @@ it('encryption is switched on, rotated and switched off without a gap, and names
   );
   world.identities = ['old'];
   expect(await world.restore({ kind: 'time', timeMs })).toBe(state);
+});
 
+it.each(['whole', 'damaged', 'missing'])(
+  'gets no plaintext after a head that is %s, and goes on once the recipients are back',
+  async (state) => {
+    const world = await ArchiveWorld.start({ recipients: ['a'] });
+    const head = world.names('.json').at(-1) ?? '';
+    if (state === 'damaged') world.bucket.files.set(head, utf8Bytes('{'));
+    if (state === 'missing') world.bucket.files.delete(head);
+    const before = world.names('');
+    await switchTo(world);
+    expect([world.names(''), at(world.members, 1).archiver.problem]).toEqual([before, 'failing']);
+    await switchTo(world, 'a');
+    world.identities = ['a'];
+    expect(await world.restore()).toBe(world.state);
+  },
+);
+
+it('continues an archive whose encryption an earlier release switched off', async () => {
+  const world = await ArchiveWorld.start({ recipients: ['a'] });
+  const { keySet: _, ...plain } = headOf(world);
+  world.bucket.files.set(world.names('.json').at(-1) ?? '', utf8Bytes(JSON.stringify(plain)));
+  world.identities = ['a'];
   await switchTo(world);
-  expect(await world.restore()).toBe(world.state);
-  expect([world.chainCount, headOf(world).format]).toEqual([1, 4]);
+  expect([await world.restore(), world.chainCount]).toEqual([world.state, 1]);
 });
 
 it.each([0, 1])(
