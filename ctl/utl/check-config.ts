@@ -1,5 +1,6 @@
 // `etcdutl check-config`: prints a member's settings as it would use them, and fails on anything
-// that its start would refuse or warn of. Of the data directory it asks only whether it has a log.
+// that its start would refuse or warn of. It reads the data directory only for settings that
+// depend on it, and never the archive.
 import { shorten } from '../../lib/base/message-of.ts';
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -21,8 +22,10 @@ async function checkConfig(invocation: Invocation): Promise<void> {
   if (loaded !== undefined) {
     const { effectiveSettings } = await import('../../server/cli/effective-settings.ts');
     const { inspectSettings } = await import('./dry-run.ts');
+    const { inspectBitnamiSettings } = await import('./check-stored.ts');
     printSettings(effectiveSettings(loaded.config, loaded.settings));
     problems.push(...(await inspectSettings(loaded.config)));
+    problems.push(...(await inspectBitnamiSettings(loaded.config, problems)));
   }
   // The files of all members are often checked on one machine.
   const foreign = problems.find(({ text }) => text.endsWith('cannot assign requested address'));

@@ -27,7 +27,11 @@ async function check(invocation: Invocation): Promise<void> {
   const findings = ofSettings.filter(({ text }) => !(dataDir && text.startsWith("'data-dir' was")));
   if (loaded !== undefined) {
     const { dryRun } = await import('./dry-run.ts');
-    findings.push(...(await dryRun({ ...loaded.config, ...(dataDir && { dataDir }) })));
+    const { inspectArchiveFolder, inspectBitnamiSettings } = await import('./check-stored.ts');
+    const config = { ...loaded.config, ...(dataDir && { dataDir }) };
+    findings.push(...(await dryRun(config)));
+    findings.push(...(await inspectBitnamiSettings(config, findings)));
+    findings.push(...(await inspectArchiveFolder(config)));
   }
   for (const { kind, text } of findings) writeOut(`${kind}: ${shorten(text)}\n`);
   const isRefused = findings.some(({ kind }) => kind === 'refused');

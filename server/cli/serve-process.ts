@@ -12,6 +12,7 @@ import { stopOnSignal } from '../host/signals.ts';
 import { connectServiceManager } from '../host/systemd.ts';
 import type { Logging } from '../log/logging.ts';
 import { openStorage } from '../member/boot/open-storage.ts';
+import { checkStart } from '../member/check-start.ts';
 import { openDataDirectory } from '../member/disk/data-directory.ts';
 import { DiskStallError } from '../member/parts/disk-health.ts';
 import { realHost } from '../member/parts/member-host.ts';
@@ -51,6 +52,7 @@ export async function serve(
   }
   await checkListeners(config);
   for (const problem of checkCertificates(config)) logger.warn(problem);
+  await checkStart(config, logger);
   const manager = connectServiceManager(process.env, ALIGNED_SCHEDULER, logger);
   const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
     ...realHost(),

@@ -44,20 +44,5 @@ function readKeySources(values: FlagValues): ArchiveConfig['keys'] {
     if (problem !== undefined)
       throw new ConfigError(`--archive-age-recipient: value ${i + 1} ${problem}`);
   }
-  // An unset variable in a script must not turn encryption off.
-  const given = ['archive-age-recipient', 'archive-age-recipients-file'].find((name) =>
-    values.isGiven(name),
-  );
-  if (given !== undefined && recipients.length + recipientFiles.length === 0) {
-    throw new ConfigError(`--${given} is empty; leave it out for an archive without encryption`);
-  }
-  if (
-    values.isOn('archive-require-encryption') &&
-    recipients.length + recipientFiles.length === 0
-  ) {
-    throw new ConfigError(
-      '--archive-require-encryption needs --archive-age-recipient or --archive-age-recipients-file',
-    );
-  }
   return { recipients, recipientFiles, identityFiles: values.list('archive-age-identity-file') };
 }

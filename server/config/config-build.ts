@@ -2,7 +2,7 @@
 // rejects unsupported settings. etcd: server/embed/config.go Validate.
 
 import { DurationError, formatDurationNs, parseDurationNs } from '../../lib/base/duration.ts';
-import type { AutoCompaction, FeatureGates, RootPassword, ServerConfig } from './config.ts';
+import type { AutoCompaction, BitnamiSettings, FeatureGates, ServerConfig } from './config.ts';
 import { readArchive } from './config-archive.ts';
 import { readDiscovery } from './config-discovery.ts';
 import { buildDisk, buildSpace } from './config-disk.ts';
@@ -16,7 +16,7 @@ import { FLAGS, type FlagValues } from './flag-values.ts';
 import * as limits from './limits.ts';
 
 /** Returns the frozen configuration and adds log messages to `notes`. Throws ConfigError. */
-export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): ServerConfig {
+export function buildConfig(sources: UrlSources, bitnami: BitnamiSettings = {}): ServerConfig {
   const { values, notes } = sources;
   refuseUnsupported(values, notes);
   const log = buildLog(values);
@@ -62,7 +62,7 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
     log,
     tracing: readTracing(values),
     archive: readArchive(values),
-    rootPassword,
+    ...bitnami,
     audit: readAudit(values),
     enableV2: values.isOn('enable-v2'),
     forceNewCluster: values.isOn('force-new-cluster'),

@@ -3,7 +3,7 @@
 import { wantsClientCertificate } from '../../lib/base/client-certificates.ts';
 import type { EndpointUrl, TlsConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
-import { isSecure, isUnix, parseEndpointUrl } from './endpoint-url.ts';
+import { isLocal, isSecure, isUnix, parseEndpointUrl } from './endpoint-url.ts';
 
 /** Without a host, the URL is on the loopback interface. */
 export function withLoopback(url: EndpointUrl): EndpointUrl {
@@ -23,7 +23,7 @@ function problemOf(url: EndpointUrl, tls: TlsConfig): string | undefined {
   if (wantsClientCertificate(tls)) {
     return 'must use https, because client certificates are required';
   }
-  const isLocal = isUnix(url) || /^(?:localhost|127\.[\d.]+|::1)$/.test(url.host);
-  if (hasTls && !isLocal) return 'must use https or a loopback address, because clients use TLS';
+  if (hasTls && !isLocal(url))
+    return 'must use https or a loopback address, because clients use TLS';
   return undefined;
 }

@@ -28,7 +28,3 @@ export function infoNote(message: string, fields: LogFields = {}): LogNote {
 export function warnNote(message: string, fields: LogFields = {}): LogNote {
   return { level: 'warn', message, fields };
 }
-
-export function errorNote(message: string, fields: LogFields = {}): LogNote {
-  return { level: 'error', message, fields };
-}

@@ -1,7 +1,7 @@
-// Parses a YAML or JSON configuration file into flag values. Unknown keys only cause a warning,
-// because users keep their files across releases. etcd: server/embed/config.go. Keys are flag
-// names, except in the TLS, discovery and socket sections, and are case-insensitive as in Go's
-// decoder.
+// Parses a YAML or JSON configuration file into flag values. Unknown keys cause a warning, because
+// users keep their files across releases; lost-protections.ts refuses those that matter. etcd:
+// server/embed/config.go. Keys are flag names, except in the TLS, discovery and socket sections,
+// and are case-insensitive as in Go's decoder.
 import { messageOf } from '../../lib/base/message-of.ts';
 import { nearestWords } from '../../lib/base/nearest-word.ts';
 import { maybeYamlBoolean } from '../../lib/base/yaml-boolean.ts';
@@ -9,7 +9,7 @@ import { findLosses, type Loss } from '../../lib/yaml/losses.ts';
 import { parseYaml } from '../../lib/yaml/yaml.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
-import type { GivenSettings } from './given-settings.ts';
+import type { GivenSettings, IgnoredSetting } from './given-settings.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
 
 export interface FileFlags extends GivenSettings {
@@ -20,7 +20,7 @@ interface Found {
   readonly values: Map<string, FlagValue>;
   readonly empty: Set<string>;
   readonly unitless: Set<string>;
-  readonly unknown: string[];
+  readonly ignored: IgnoredSetting[];
 }
 
 const SECTIONS: ReadonlySet<string> = new Set([
@@ -34,10 +34,11 @@ const FLAG_OF_KEY: ReadonlyMap<string, Flag> = flagsByKey();
 
 /** The flags that the text of a file sets. Throws ConfigError. */
 export function parseConfigFile(text: string): FileFlags {
-  const found: Found = { values: new Map(), empty: new Set(), unitless: new Set(), unknown: [] };
+  const found: Found = { values: new Map(), empty: new Set(), unitless: new Set(), ignored: [] };
   for (const [key, value] of topLevel(text)) {
     const section = key.toLowerCase();
-    if (!SECTIONS.has(section)) {
+    const isMisspelt = isRecord(value) && nearestWords(section, SECTIONS).length > 0;
+    if (!SECTIONS.has(section) && !isMisspelt) {
       readKey(key, value, found);
       continue;
     }
@@ -45,9 +46,25 @@ export function parseConfigFile(text: string): FileFlags {
     if (!isRecord(value)) throw new ConfigError(`invalid ${key}`);
     readSection(section, value, found);
   }
-  const notes = found.unknown.length === 0 ? [] : [unknownNote(found.unknown)];
-  for (const loss of findLosses(text)) notes.push(lossNote(loss));
-  return { ...found, replaced: [], show: keyOf, notes };
+  const unknown = found.ignored.map(({ written }) => written);
+  const notes = unknown.length === 0 ? [] : [unknownNote(unknown)];
+  for (const loss of findLosses(text)) {
+    notes.push(lossNote(loss));
+    found.ignored.push(...discardedKeys(loss));
+  }
+  return { ...found, show: keyOf, notes };
+}
+
+/** The keys inside a repeated section or a later document. Repeating a single key overrides it. */
+function discardedKeys({ lost, problem }: Loss): readonly IgnoredSetting[] {
+  const pairs = [...lost.matchAll(/([\w-]+)["']?:(?=\s*["']?([^\s"',}]*))/g)];
+  let section = '';
+  const keys = pairs.map(([, key = '', text = '']): IgnoredSetting => {
+    if (SECTIONS.has(key)) section = `${key}.`;
+    const written = FLAG_OF_KEY.has(section + key) ? section + key : key;
+    return { written, text: text.endsWith(':') ? '' : text, reason: 'discarded' };
+  });
+  return problem.includes('repeats the key') ? keys.slice(1) : keys;
 }
 
 function keyOf(name: string): string {
@@ -102,11 +119,14 @@ function readKey(key: string, value: unknown, found: Found): void {
   const flag = FLAG_OF_KEY.get(key.toLowerCase());
   if (value === null || value === undefined) {
     if (flag !== undefined) found.empty.add(flag.name);
-    else if (nearestWords(key, FLAG_OF_KEY.keys()).length > 0) found.unknown.push(key);
+    else if (nearestWords(key, FLAG_OF_KEY.keys()).length > 0) {
+      found.ignored.push({ written: key, text: '', reason: 'unknown' });
+    }
     return;
   }
   if (flag === undefined) {
-    found.unknown.push(key);
+    const text = listText(value) ?? JSON.stringify(value);
+    found.ignored.push({ written: key, text, reason: 'unknown' });
     return;
   }
   const text = flagText(flag, value);

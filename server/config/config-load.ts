@@ -6,15 +6,16 @@ import { shorten } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
 import { pastedValueProblem } from '../../lib/base/pasted.ts';
 import { shownArguments } from '../../lib/base/safe-text.ts';
-import type { RootPassword, ServerConfig } from './config.ts';
+import type { BitnamiSettings, ServerConfig } from './config.ts';
 import { buildConfig } from './config-build.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
 import { parseConfigFile } from './config-file.ts';
-import { correctSlips, noteArchiveSlips } from './config-warnings.ts';
-import { type Environment, readEnvironment, readRootPassword, variablesOf } from './env.ts';
+import { checkSlips, noteArchiveSlips } from './config-warnings.ts';
+import { type Environment, readBitnamiSettings, readEnvironment, variablesOf } from './env.ts';
 import { environmentName, FlagValues } from './flag-values.ts';
 import { type CommandLine, parseCommandLine } from './flags.ts';
-import type { GivenSettings } from './given-settings.ts';
+import type { GivenSettings, IgnoredSetting } from './given-settings.ts';
+import { refuseLostProtections } from './lost-protections.ts';
 import { oldNameOf, translateOldFlags } from './old-flags.ts';
 import { flagsUsage, SHORT_USAGE } from './usage.ts';
 
@@ -100,17 +101,27 @@ function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): Built 
   const onLine = line.values.get('config-file');
   const path = typeof onLine === 'string' && onLine !== '' ? onLine : configFileOf(sources);
   // Read beside a configuration file too: ignoring it would leave the cluster open.
-  const rootPassword = readRootPassword(sources.environment, notes);
+  const bitnami = readBitnamiSettings(sources.environment);
   const variables = variablesOf(sources.environment);
-  const context = { fromFile: path !== '', defaultHost: sources.defaultHost(), rootPassword };
+  const context = { fromFile: path !== '', defaultHost: sources.defaultHost(), bitnami };
   if (path !== '') {
     notes.push(running);
     const file = parseConfigFile(sources.readFile(path));
     const message =
       'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided';
     notes.push(infoNote(message, { path }), ...file.notes);
-    const replaced = [...[...line.values.keys()].map((name) => `--${name}`), ...variables.known];
-    return buildGiven({ ...file, replaced }, context, notes);
+    const flags = [...line.values].map(
+      ([name, value]): IgnoredSetting => ({
+        written: `--${name}`,
+        text: String(value),
+        reason: 'replaced',
+      }),
+    );
+    return buildGiven(
+      { ...file, ignored: [...file.ignored, ...flags, ...variables] },
+      context,
+      notes,
+    );
   }
   const environment = readEnvironment(sources.environment, line.values);
   notes.push(...environment.notes);
@@ -120,8 +131,7 @@ function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): Built 
     values: new Map([...environment.values, ...line.values]),
     empty: new Set([...environment.empty, ...line.empty]),
     unitless: new Set(),
-    unknown: variables.unknown,
-    replaced: [],
+    ignored: variables.filter(({ reason }) => reason === 'unknown'),
     show: (name) => (line.values.has(name) ? `--${name}` : environmentName(name)),
   };
   return buildGiven(given, context, notes);
@@ -135,15 +145,17 @@ interface Built {
 interface BuildContext {
   readonly fromFile: boolean;
   readonly defaultHost: string | undefined;
-  readonly rootPassword?: RootPassword | undefined;
+  readonly bitnami?: BitnamiSettings;
 }
 
 /** Throws ConfigError. */
 export function buildGiven(given: GivenSettings, context: BuildContext, notes: LogNote[]): Built {
-  const { fromFile, defaultHost, rootPassword } = context;
+  const { fromFile, defaultHost, bitnami } = context;
   const translated = translateOldFlags(given.values, given.show, notes);
-  const values = new FlagValues(new Map([...translated, ...correctSlips(given, notes)]));
-  const config = buildConfig({ values, fromFile, defaultHost, notes }, rootPassword);
+  checkSlips(given, notes);
+  const values = new FlagValues(translated);
+  const config = buildConfig({ values, fromFile, defaultHost, notes }, bitnami);
+  refuseLostProtections(config, values, given);
   noteArchiveSlips(config, given, notes);
   const sourceOf = (name: string): string => {
     if (!values.isGiven(name)) return 'default';

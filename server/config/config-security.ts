@@ -1,6 +1,7 @@
 // Reads the security settings and runs the checks that etcd runs before opening a port. etcd:
 // client/pkg/transport/listener.go, server/embed/etcd.go.
 
+import { wantsClientCertificate } from '../../lib/base/client-certificates.ts';
 import type {
   AuthTokenConfig,
   ConfigSecurity,
@@ -10,7 +11,7 @@ import type {
 } from './config.ts';
 import { checkConsoleUrl } from './config-console.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
-import { isSecure } from './endpoint-url.ts';
+import { isLocal, isSecure } from './endpoint-url.ts';
 import type { FlagValues } from './flag-values.ts';
 import { BCRYPT_COST_DEFAULT, BCRYPT_COST_MAX, BCRYPT_COST_MIN } from './limits.ts';
 import { parseTlsRange } from './tls-options.ts';
@@ -33,6 +34,11 @@ export function buildSecurity(
   checkTls(peerTls, peerTls.auto || peerTls.certFile + peerTls.keyFile !== '', notes);
   checkClientUrls(urls, clientTls, notes);
   checkPeerUrls(urls.listenPeerUrls, peerTls, notes);
+  const clientUrls = [...urls.listenClientUrls, ...urls.listenClientHttpUrls];
+  // The certificates may be meant for the metrics or the console of a member with local clients.
+  const isForOthers = usesClientTls(urls) && clientUrls.every(isLocal);
+  checkCertificateRules('client', clientTls, isForOthers || clientUrls.some(isSecure));
+  checkCertificateRules('peer', peerTls, urls.listenPeerUrls.some(isSecure));
   return {
     clientTls,
     peerTls,
@@ -176,6 +182,24 @@ function checkPeerUrls(urls: readonly EndpointUrl[], tls: TlsConfig, notes: LogN
       notes.push(warnNote(message, fields));
     }
   }
+}
+
+/** Refuses rules about certificates that no caller is asked for. etcd starts without them. */
+function checkCertificateRules(side: 'client' | 'peer', tls: TlsConfig, hasHttps: boolean): void {
+  const prefix = side === 'peer' ? '--peer-' : '--';
+  const rules = [
+    tls.clientCertAuth && `${prefix}client-cert-auth`,
+    tls.crlFile !== '' && `--${side}-crl-file`,
+    tls.allowedCommonNames.length > 0 &&
+      (side === 'peer' ? '--peer-cert-allowed-cn' : 'allowed-cn'),
+    tls.allowedHostnames.length > 0 && `--${side}-cert-allowed-hostname`,
+  ];
+  const rule = rules.find((name) => name !== false);
+  if (rule === undefined || (hasHttps && wantsClientCertificate(tls))) return;
+  const need = hasHttps
+    ? `${prefix}client-cert-auth and ${prefix}trusted-ca-file`
+    : `an https URL in --listen-${side}-urls`;
+  throw new ConfigError(`${rule} protects nothing without ${need}: add that, or remove it`);
 }
 
 /** etcd: server/auth/store.go decomposeOpts. */

@@ -182,7 +182,7 @@ export interface ConfigSecurity {
 }
 
 /** A member's configuration. Frozen; made by config-load.ts, never changed after. */
-export interface ServerConfig extends ConfigUrls, ConfigSecurity, SpaceConfig {
+export interface ServerConfig extends BitnamiSettings, ConfigUrls, ConfigSecurity, SpaceConfig {
   // Member
   readonly name: string;
   readonly dataDir: string;
@@ -239,8 +239,6 @@ export interface ServerConfig extends ConfigUrls, ConfigSecurity, SpaceConfig {
   readonly autoCompaction: AutoCompaction;
 
   // Auth
-  /** ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE; undefined if neither is set. */
-  readonly rootPassword: RootPassword | undefined;
   /** Undefined without --audit-log-path. */
   readonly audit: AuditConfig | undefined;
 
@@ -272,6 +270,14 @@ export interface ServerConfig extends ConfigUrls, ConfigSecurity, SpaceConfig {
   // Unsafe
   readonly forceNewCluster: boolean;
   readonly unsafeNoFsync: boolean;
+}
+
+/** Variables of Bitnami's image, which have no flag. */
+export interface BitnamiSettings {
+  /** ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE; undefined if neither is set. */
+  readonly rootPassword?: RootPassword | undefined;
+  /** ETCD_START_FROM_SNAPSHOT: the member must not found an empty cluster. */
+  readonly expectsSnapshot?: boolean;
 }
 
 export interface RootPassword {

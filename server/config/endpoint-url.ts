@@ -64,6 +64,11 @@ export function isUnix(url: EndpointUrl): boolean {
   return url.scheme === 'unix' || url.scheme === 'unixs';
 }
 
+/** True for URLs that only this machine can reach. */
+export function isLocal(url: EndpointUrl): boolean {
+  return isUnix(url) || /^(?:localhost|127\.[\d.]+|::1)$/.test(url.host);
+}
+
 /** True for URLs that speak TLS. */
 export function isSecure(url: EndpointUrl): boolean {
   return url.scheme === 'https' || url.scheme === 'unixs';

@@ -5,7 +5,7 @@
 import { variableFields } from '../../lib/base/nearest-word.ts';
 import { markedVariable } from '../../lib/base/pasted.ts';
 import { shownValue } from '../../lib/base/safe-text.ts';
-import type { RootPassword } from './config.ts';
+import type { BitnamiSettings } from './config.ts';
 import { ConfigError, infoNote, type LogNote, warnNote } from './config-error.ts';
 import {
   environmentName,
@@ -14,6 +14,7 @@ import {
   FlagValueError,
   parseGivenValue,
 } from './flag-values.ts';
+import type { IgnoredSetting } from './given-settings.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -31,20 +32,19 @@ export interface EnvironmentFlags {
 const CONFLICT =
   'conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))';
 
-/** Variables of Bitnami's image, which have no flag. */
 const ROOT_PASSWORD_VARIABLES = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'];
+const BITNAMI_VARIABLES = [...ROOT_PASSWORD_VARIABLES, 'ETCD_START_FROM_SNAPSHOT'];
 
-export function readRootPassword(
-  environment: Environment,
-  notes: LogNote[],
-): RootPassword | undefined {
+/** Throws ConfigError. */
+export function readBitnamiSettings(environment: Environment): BitnamiSettings {
+  const isYes = (name: string): boolean => /^(?:1|yes|true)$/i.test(environment[name] ?? '');
+  const expectsSnapshot = isYes('ETCD_START_FROM_SNAPSHOT');
   const [text = '', file = ''] = ROOT_PASSWORD_VARIABLES.map((name) => environment[name]);
-  if (text !== '' || file !== '') return { text, file };
-  const setting = ROOT_PASSWORD_VARIABLES.find((name) => environment[name] === '');
-  if (setting !== undefined) {
-    notes.push(warnNote(`${setting} is empty, so it enables no authentication`, { setting }));
-  }
-  return undefined;
+  if (text !== '' || file !== '') return { rootPassword: { text, file }, expectsSnapshot };
+  const empty = ROOT_PASSWORD_VARIABLES.find((name) => environment[name] === '');
+  // As in that image, an empty password is accepted only from those who say that they want none.
+  if (empty === undefined || isYes('ALLOW_NONE_AUTHENTICATION')) return { expectsSnapshot };
+  throw new ConfigError(`${empty} is empty; leave it out for a cluster without authentication`);
 }
 
 /** The flags that `environment` sets beyond those `given` on the command line. */
@@ -54,7 +54,7 @@ export function readEnvironment(
 ): EnvironmentFlags {
   const values = new Map<string, FlagValue>();
   const notes: LogNote[] = [];
-  const used = new Set<string>(ROOT_PASSWORD_VARIABLES);
+  const used = new Set<string>(BITNAMI_VARIABLES);
   const marked = markedVariable(Object.keys(environment), 'ETCD_');
   let error = marked === undefined ? undefined : new ConfigError(marked);
   if (environment['ETCD_VERSION']) {
@@ -86,14 +86,16 @@ export function readEnvironment(
   return { values, empty, notes, error: conflict ?? error };
 }
 
-/** The variables that begin with ETCD_, by whether they name a flag. */
-export function variablesOf(environment: Environment): Record<'known' | 'unknown', string[]> {
+/** The variables that begin with ETCD_, as they are ignored beside a configuration file. */
+export function variablesOf(environment: Environment): readonly IgnoredSetting[] {
   const known = new Set([...ACCEPTED_FLAGS.keys()].map(environmentName));
-  const names = Object.keys(environment).filter((name) => name.startsWith('ETCD_'));
-  return {
-    known: names.filter((name) => known.has(name)),
-    unknown: names.filter((name) => !known.has(name)),
-  };
+  return Object.entries(environment)
+    .filter(([name]) => name.startsWith('ETCD_') && !BITNAMI_VARIABLES.includes(name))
+    .map(([written, text = '']) => ({
+      written,
+      text,
+      reason: known.has(written) ? 'replaced' : 'unknown',
+    }));
 }
 
 /** Warns about unknown variables. Returns an error if a command-line flag shadows a variable. */

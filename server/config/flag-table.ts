@@ -709,12 +709,6 @@ const ARCHIVE: readonly FlagRow[] = [
     'Files or folders with age private keys, needed only to verify an encrypted archive.',
     { appends: true },
   ],
-  [
-    'archive-require-encryption',
-    'bool',
-    'false',
-    'Refuse to start if the archive would not be encrypted.',
-  ],
   ['archive-interval', 'duration', '5s', 'Interval at which the leader writes to the archive.'],
   [
     'archive-retention',

@@ -9,10 +9,25 @@ export interface GivenSettings {
   readonly empty: ReadonlySet<string>;
   /** Durations that a file gives as a number, which counts nanoseconds. */
   readonly unitless: ReadonlySet<string>;
-  /** Keys and variables that are no setting, as they were written. */
-  readonly unknown: readonly string[];
-  /** Flags and variables that a configuration file replaces, as they were written. */
-  readonly replaced: readonly string[];
+  readonly ignored: readonly IgnoredSetting[];
   /** A flag's name as the user wrote it: `--data-dir`, `ETCD_DATA_DIR` or `data-dir`. */
   readonly show: (name: string) => string;
+}
+
+/** A flag, variable or key that has no effect. */
+export interface IgnoredSetting {
+  /** Its name as it was written; a key with its sections. */
+  readonly written: string;
+  /** Its value, which may be a secret. */
+  readonly text: string;
+  /** It is no setting, a configuration file replaces it, or YAML discards it. */
+  readonly reason: 'unknown' | 'replaced' | 'discarded';
+}
+
+/** A variable or a key in the spelling of flags. */
+export function flagNameOf(written: string): string {
+  return written
+    .replace(/^(?:--|ETCD_)/, '')
+    .toLowerCase()
+    .replaceAll('_', '-');
 }

@@ -49,7 +49,7 @@ export function configOf(
   if (line.kind === 'error') throw new ConfigError(line.message);
   const notes: LogNote[] = [];
   const show = (name: string): string => `--${name}`;
-  const given = { ...line, unitless: new Set<string>(), unknown: [], replaced: [], show };
+  const given = { ...line, unitless: new Set<string>(), ignored: [], show };
   const { config } = buildGiven(given, { fromFile: false, defaultHost: undefined }, notes);
   for (const { level, message, fields } of notes) logger[level](message, fields);
   return config;

@@ -60,6 +60,8 @@ export async function startServer(options: ServerOptions = {}): Promise<EtcdServ
   const given = configOf(flags, storage, logger);
   const disk = await diskOf(storage);
   await checkListeners(given);
+  if (storage === 'disk')
+    await (await import('../member/check-start.ts')).checkStart(given, logger);
   signal?.throwIfAborted();
   const config = withSelfSigned(given, logger);
   const member = new EmbeddedMember({ config, logger, disk, expiryClock: SYSTEM_CLOCK });

@@ -42,9 +42,6 @@ function selfSigned(config: ServerConfig, { side, tls, urls, logger }: Side): Tl
     logger.warn(`ignoring ${side} auto TLS since certs given`);
     return { ...tls, auto: false };
   }
-  if (tls.allowedCommonNames.length + tls.allowedHostnames.length > 0) {
-    logger.warn(`ignoring allowed names: ${side} auto TLS verifies no certificates`);
-  }
   const files = keepSelfSigned({
     directory: join(config.dataDir, 'fixtures', side),
     hosts: urls.map((url) => url.host),

@@ -29,13 +29,12 @@ describe('check-config', () => {
     expect([status, existsSync(join(utl.directory, 'absent'))]).toEqual([0, false]);
   });
 
-  it('shows the value in effect, and fails on a slip with which a member starts', async () => {
+  it('refuses a retention without a unit', async () => {
     const text =
       '\ufeffname: a\r\ndata-dir: a\r\narchive-url: file:///a\r\narchive-retention: 168\r\n';
     writeFileSync(join(utl.directory, 'etcd.yaml'), text);
     const { status, stdout } = await utl.run(['check-config', '--config-file=etcd.yaml']);
-    expect(stdout).toMatch(/^archive-retention +file +0s$/m);
-    expect(stdout).toMatch(/^warning: archive-retention has no unit/m);
+    expect(stdout).toMatch(/^refused: archive-retention has no unit/m);
     expect(status).toBe(1);
   });
 
@@ -53,15 +52,17 @@ describe('check-config', () => {
     ]);
   });
 
-  it('reports the rules that an audit policy loses, and passes', async () => {
+  it('refuses an audit policy that would lose a rule', async () => {
     writeFileSync(join(utl.directory, 'audit.yaml'), 'rules:\n- kinds: [read]\n  kinds: [write]\n');
     const { status, stdout } = await check([
       '--audit-log-path=-',
       '--audit-policy-file=audit.yaml',
     ]);
     expect([status, stdout]).toEqual([
-      0,
-      expect.stringMatching(/^warning: audit policy .*audit.yaml: line 3 .*kinds: \[read\]$/m),
+      1,
+      expect.stringMatching(
+        /^refused: invalid audit policy .*audit.yaml: line 3 .*kinds: \[read\]$/m,
+      ),
     ]);
   });
 
@@ -72,7 +73,8 @@ describe('check-config', () => {
   });
 
   it.each([
-    [['--archive-url=file:///a', '--archive-require-encryption'], 'needs --archive-age-recipient'],
+    [['--archive-url=file:///a', '--archive-age-recipient='], 'recipient is empty'],
+    [['--client-cert-auth'], 'an https URL'],
     [['--archive-url=file:///a', '--archive-age-recipients-file=lost.txt'], 'lost.txt'],
     [['--snapshot-cuont=1'], 'snapshot-cuont'],
   ])('refuses %j', async (flags, cause) => {

@@ -20,18 +20,23 @@ import type { Parts } from '../parts/member-parts.ts';
 
 type Member = Parts<'host' | 'config' | 'store' | 'auth' | 'node'>;
 
+export const STAYS_OPEN: string =
+  'ETCD_ROOT_PASSWORD or ETCD_ROOT_PASSWORD_FILE is set, but authentication is off, and the variable enables it only in a new cluster: ' +
+  'start without the variable, and to close the cluster run "etcdctl user add root" and "etcdctl auth enable"';
+
 /**
  * Throws StartError. Never resolves if the member stops first, so that it does not begin to serve.
  */
 export async function applyRootPassword(member: Member, logger: Logger): Promise<void> {
-  const { auth, config, node, host } = member;
+  const { auth, config, node, host, store } = member;
   if (config.rootPassword === undefined || auth.isEnabled) return;
-  if (!isUnused(member)) {
-    logger.warn(
-      'authentication is off although ETCD_ROOT_PASSWORD is set, because the cluster is not new; add the user root and run `etcdctl auth enable`',
-    );
-    return;
-  }
+  const usage = {
+    hasKeys: store.revision > 1,
+    authRevision: auth.revision,
+    hasRoot: auth.userNames().includes(ROOT),
+    hasRootRole: auth.hasRole(ROOT, ROOT),
+  };
+  if (!isUnused(usage)) throw new StartError(STAYS_OPEN);
   const hashedPassword = btoa(await hashOf(member, config.rootPassword));
   while (!auth.isEnabled) {
     await new Promise<void>((resolve) => {
@@ -45,12 +50,19 @@ export async function applyRootPassword(member: Member, logger: Logger): Promise
   logger.info('enabled authentication with ETCD_ROOT_PASSWORD');
 }
 
+export interface Usage {
+  /** A key was written at some time. */
+  readonly hasKeys: boolean;
+  readonly authRevision: number;
+  readonly hasRoot: boolean;
+  readonly hasRootRole: boolean;
+}
+
 /**
  * No key was ever written, and users were changed only by the steps below. Each adds a revision.
  */
-function isUnused({ auth, store }: Member): boolean {
-  const steps = Number(auth.userNames().includes(ROOT)) + Number(auth.hasRole(ROOT, ROOT));
-  return store.revision === 1 && auth.revision === 1 + steps;
+export function isUnused({ hasKeys, authRevision, hasRoot, hasRootRole }: Usage): boolean {
+  return !hasKeys && authRevision === 1 + Number(hasRoot) + Number(hasRootRole);
 }
 
 function nextCommand({ auth }: Member, hashedPassword: string): [PayloadFieldNumber, Uint8Array] {

@@ -35,8 +35,7 @@ export interface OpenAudit {
 
 /** Throws StartError. */
 export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: number): OpenAudit {
-  const { policy, warnings } = readAuditPolicy(config);
-  for (const warning of warnings) logger.warn(warning);
+  const { policy } = readAuditPolicy(config);
   try {
     return { policy, file: new AuditFile(config.path, config.rotation, logger, bufferBytes) };
   } catch (cause) {
@@ -44,20 +43,18 @@ export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: num
   }
 }
 
-/** The warnings name the parts of the text that have no effect. Throws StartError. */
+/** Refuses a text of which YAML would discard a part. Throws StartError. */
 export function readAuditPolicy({ policy, policyFile }: AuditConfig): {
   readonly policy: AuditPolicy;
-  readonly warnings: readonly string[];
+  readonly warnings?: never[];
 } {
   const source = policyFile === '' ? '--audit-policy' : `audit policy ${policyFile}`;
   try {
     const text = policyFile === '' ? policy : readPolicyFile(policyFile);
-    return {
-      policy: new AuditPolicy(parseYaml(text)),
-      warnings: findLosses(text).map(
-        ({ problem, lost }) => `${source}: ${problem}, so this is lost: ${shorten(lost)}`,
-      ),
-    };
+    const document = parseYaml(text);
+    const [loss] = findLosses(text);
+    if (loss === undefined) return { policy: new AuditPolicy(document) };
+    throw new Error(`${loss.problem}, so this would be lost: ${shorten(loss.lost)}`);
   } catch (cause) {
     throw new StartError(`invalid ${source}: ${messageOf(cause)}`, { cause });
   }

@@ -465,12 +465,14 @@ initial-cluster:
   it('has sections for TLS, lists, and durations in nanoseconds or texts', () => {
     const config = configOf(
       file(`
+listen-client-urls: https://localhost:2379
+listen-peer-urls: https://localhost:2380
 client-transport-security:
   cert-file: c
   key-file: k
   client-cert-auth: yes
   allowed-cn: [x, y]
-peer-transport-security: {auto-tls: true, allowed-hostname: [h]}
+peer-transport-security: {auto-tls: true, trusted-ca-file: ca, allowed-hostname: [h]}
 log-outputs: [stdout, /var/log/x.log]
 watch-progress-notify-interval: 60000000000
 grpc-keepalive-timeout: 10s

@@ -14,6 +14,9 @@ const PROTECTED: Record<string, string> = {
   'audit-log-path': '/audit.log',
   'audit-policy-file': '/policy.yaml',
   'auth-token': 'jwt,priv-key=/jwt.pem,sign-method=RS256',
+  'listen-client-urls': 'https://127.0.0.1:2379',
+  'advertise-client-urls': 'https://127.0.0.1:2379',
+  'listen-peer-urls': 'https://127.0.0.1:2380',
   'cert-file': '/tls.crt',
   'key-file': '/tls.key',
   'trusted-ca-file': '/ca.crt',
@@ -43,7 +46,7 @@ function load(args: string[], environment: Settings = {}, file = '') {
   });
   const said = outcome.notes
     .filter(({ level }) => level !== 'info')
-    .map(({ level, message }) => `${level}: ${message}`);
+    .map(({ level, message, fields }) => `${level}: ${fields['error'] ?? message}`);
   return outcome.kind === 'run'
     ? { config: outcome.config, said }
     : { said: [...said, outcome.stderr] };
@@ -143,10 +146,11 @@ describe('the retention of the archive', () => {
     return [config?.archive?.retentionMs, ...said];
   };
 
-  it('keeps everything when it has no unit, and says how to write it', () => {
+  it('is refused when it has no unit, with the way to write it', () => {
     expect(retention('168')).toEqual([
-      0,
-      'error: archive-retention has no unit, so it means 168ns; write "archive-retention: 168h" or another unit. Until then nothing is deleted from the archive',
+      undefined,
+      'warn: archive-retention has no unit, so it means 168ns; write "archive-retention: 168h" or another unit',
+      '',
     ]);
   });
 
@@ -158,55 +162,6 @@ describe('the retention of the archive', () => {
 
   it('is used with a warning if "m" may have been meant as months', () => {
     expect(retention('6m')).toEqual([360_000, 'warn: the archive keeps only 6m0s of history']);
-  });
-});
-
-describe('an archive without encryption', () => {
-  const errors = ({ said }: { said: string[] }) => said.filter((line) => line.startsWith('error'));
-  const url = 'archive-url: file:///a\n';
-  const not = 'error: the archive is not encrypted: ';
-
-  it.each([
-    [`${url}archive-age-recipient:`, 'archive-age-recipient is empty'],
-    [
-      `${url}archive-age-recipients: ${RECIPIENT}`,
-      'archive-age-recipients is not a setting (did you mean archive-age-recipient?)',
-    ],
-    [`${url}archive-age-identity-file: /key`, 'it has an identity file, but no recipient'],
-  ])('starts with an error for %j', (text, cause) => {
-    expect(fromFile(text).config).toBeDefined();
-    expect(errors(fromFile(text))).toEqual([not + cause]);
-  });
-
-  it('names an empty variable, a misspelt one, and one that the file replaces', () => {
-    const withVariable = (environment: Settings) =>
-      errors(load(['--archive-url=file:///a'], environment));
-    expect(withVariable({ ETCD_ARCHIVE_AGE_RECIPIENT: '' })).toEqual([
-      `${not}ETCD_ARCHIVE_AGE_RECIPIENT is empty`,
-    ]);
-    expect(withVariable({ ETCD_ARCHIVE_AGE_RECIPENT: RECIPIENT })).toEqual([
-      `${not}ETCD_ARCHIVE_AGE_RECIPENT is not a setting (did you mean ETCD_ARCHIVE_AGE_RECIPIENT?)`,
-    ]);
-    expect(errors(fromFile(url, { ETCD_ARCHIVE_AGE_RECIPIENT: RECIPIENT }))).toEqual([
-      `${not}the file replaces ETCD_ARCHIVE_AGE_RECIPIENT`,
-    ]);
-  });
-
-  it('draws no error if nobody asked for encryption, or another key provides it', () => {
-    expect(fromFile(url).said).toEqual([]);
-    expect(errors(fromFile(`${url}storage-usage: 1`))).toEqual([]);
-    expect(errors(fromFile('archive-age-recipient:'))).toEqual([]);
-    const other = `${url}archive-age-recipient:\narchive-age-recipients-file: /keys`;
-    expect(errors(fromFile(other))).toEqual([]);
-  });
-
-  it('is refused only if encryption is required', () => {
-    const required = 'archive-require-encryption: true\n';
-    expect(fromFile(`${url}${required}archive-age-recipient:`).config).toBeUndefined();
-    expect(fromFile(`${url}${required}archive-age-recipient: ${RECIPIENT}`)).toMatchObject({
-      config: { archive: { keys: { recipients: [RECIPIENT] } } },
-      said: [],
-    });
   });
 });
 

@@ -89,7 +89,6 @@ it.each([
   ['--auto-compaction-mode=revision --auto-compaction-retention=5m', 'compaction is off', OFF],
   ['--auto-compaction-retention=-1h', 'compaction is off', OFF],
   ['--cert-file=c', 'TLS is not in use', {}],
-  ['--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b', 'TLS is not in use', {}],
 ])('starts with %s, as etcd 3.5 does, and warns', (line, warning, settings) => {
   const { config, warnings } = load(line.split(' '));
   expect(config).toMatchObject(settings);

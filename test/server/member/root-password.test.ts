@@ -1,11 +1,26 @@
 // ETCD_ROOT_PASSWORD on real members. A failure means a new cluster that is open to everyone, or
-// an existing one that locks its clients out.
+// an existing one that serves without the password that it was given.
 
-import { writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { configOf } from '../../../server/embed/flag-config.ts';
+import { checkBitnamiSettings } from '../../../server/member/check-start.ts';
+import { TestCluster } from '../../support/cluster.ts';
 import { ServerProcess } from '../../support/server-process.ts';
+import { Tool } from '../../support/tool-process.ts';
 
 const ENV = { ETCD_ROOT_PASSWORD: '"pä ss"' };
+
+const STAYS_OPEN = 'is set, but authentication is off';
+
+async function etcdutl(args: readonly string[], env = {}) {
+  const utl = await Tool.make('etcdutl');
+  onTestFinished(() => utl.remove());
+  return await utl.run(args, { env });
+}
+
+const filesOf = (folder: string) => readdirSync(folder, { recursive: true }).sort();
 
 async function prepare() {
   const member = await ServerProcess.prepare(['--bcrypt-cost=4']);
@@ -20,7 +35,7 @@ async function prepare() {
   return { member, post, put, logIn };
 }
 
-it('closes a new cluster from its first request, and respects a later `auth disable`', async () => {
+it('closes a new cluster from its first request, and refuses it after `auth disable`', async () => {
   const { member, post, put, logIn } = await prepare();
   const started = member.restart(ENV);
   const answers = new Set();
@@ -31,8 +46,11 @@ it('closes a new cluster from its first request, and respects a later `auth disa
   await started;
   expect(answers).not.toContain('written');
   expect(member.output).not.toContain('pä ss');
-  await post('auth/disable', {}, { authorization: await logIn('"pä ss"') });
+  await post('kv/put', { key: btoa('a') }, { authorization: await logIn('"pä ss"') });
   await member.restart(ENV);
+  await post('auth/disable', {}, { authorization: await logIn('"pä ss"') });
+  await expect(member.restart(ENV)).rejects.toThrow(STAYS_OPEN);
+  await member.restart();
   expect(await put()).toBe('written');
 });
 
@@ -44,13 +62,73 @@ it('finishes what a killed member began', async () => {
   expect(await put()).toMatch(/user name is empty/);
 });
 
-it('leaves a cluster in use open, and warns', async () => {
+it('refuses a cluster in use before it changes a file, as the checks foretell', async () => {
   const { member, put } = await prepare();
   await member.restart();
   await put();
-  await member.restart(ENV);
-  expect(await put()).toBe('written');
-  expect(member.output).toContain('authentication is off although ETCD_ROOT_PASSWORD is set');
+  const expectForetold = async (command: string) => {
+    const { status, stdout } = await etcdutl([command, '--', `--data-dir=${member.dataDir}`], ENV);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(`refused: .*${STAYS_OPEN}`)]);
+  };
+  await expectForetold('check');
+  await member.kill();
+  const before = filesOf(member.dataDir);
+  await expectForetold('check-config');
+  await expect(member.restart(ENV)).rejects.toThrow(STAYS_OPEN);
+  expect(filesOf(member.dataDir)).toEqual(before);
+});
+
+it('refuses a restored database without users before it converts it', async () => {
+  const { member, put } = await prepare();
+  await member.restart();
+  await put();
+  await member.kill();
+  const { member: restored } = await prepare();
+  const file = `${member.dataDir}/backup.db`;
+  await etcdutl(['snapshot', 'save', file, `--data-dir=${member.dataDir}`]);
+  await etcdutl(['snapshot', 'restore', file, `--data-dir=${restored.dataDir}`]);
+  await expect(restored.restart(ENV)).rejects.toThrow(STAYS_OPEN);
+  expect(readdirSync(`${restored.dataDir}/member`)).toEqual(['snap', 'wal']);
+});
+
+it('refuses one of three while the cluster is open, and not once the others have closed it', () =>
+  TestCluster.run({ size: 2, args: ['--bcrypt-cost=4'] }, async (cluster) => {
+    const env: NodeJS.ProcessEnv = {};
+    const [leader] = await cluster.leaderFirst();
+    await leader.client.kv.put('a', 'b');
+    const third = await cluster.create({ name: 'c', env });
+    await cluster.join(third, false);
+    await third.stop();
+    Object.assign(env, ENV);
+    await expect(cluster.restart(third)).rejects.toThrow(STAYS_OPEN);
+    await leader.client.auth.userAdd('root', 'secret');
+    await leader.client.auth.userGrantRole('root', 'root');
+    await leader.client.auth.enable();
+    await cluster.restart(third);
+  }));
+
+it('does not found an empty cluster with ETCD_START_FROM_SNAPSHOT, and starts on data', async () => {
+  const { member } = await prepare();
+  const env = { ETCD_START_FROM_SNAPSHOT: 'yes' };
+  await expect(member.restart(env)).rejects.toThrow('etcdutl snapshot restore');
+  expect(filesOf(member.dataDir)).toEqual([]);
+  const { stdout } = await etcdutl(['check-config', '--', `--data-dir=${member.dataDir}`], env);
+  expect(stdout).toContain('refused: ETCD_START_FROM_SNAPSHOT');
+  await member.restart({ ETCD_START_FROM_SNAPSHOT: 'no' });
+  await member.restart(env);
+});
+
+it("does not start empty in the default directory beside the data of Bitnami's image", async () => {
+  const { member } = await prepare();
+  const check = (flags = {}) =>
+    checkBitnamiSettings(
+      configOf({ name: 'absent', ...flags }, 'disk', SILENT_LOGGER),
+      member.dataDir,
+    );
+  await check();
+  mkdirSync(`${member.dataDir}/member`);
+  await expect(check()).rejects.toThrow(`set ETCD_DATA_DIR=${member.dataDir}`);
+  await check({ 'data-dir': `${member.dataDir}/other` });
 });
 
 it('does not start with an unusable file, and reads one saved on Windows', async () => {
@@ -59,6 +137,7 @@ it('does not start with an unusable file, and reads one saved on Windows', async
   await expect(member.restart(env)).rejects.toThrow(/ETCD_ROOT_PASSWORD_FILE: .*no such file/);
   writeFileSync(env.ETCD_ROOT_PASSWORD_FILE, 'x'.repeat(73));
   await expect(member.restart(env)).rejects.toThrow(/_FILE: .*exceeds 72 bytes/);
+  expect(existsSync(`${member.dataDir}/member`)).toBe(false);
   writeFileSync(env.ETCD_ROOT_PASSWORD_FILE, '\ufeffsecret\r\n');
   await member.restart(env);
   expect(await logIn('secret')).toBeTypeOf('string');

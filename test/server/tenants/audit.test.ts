@@ -160,12 +160,9 @@ it.each([
   ['rules:\n- prefixes: [/a]\n  prefixes: [/b]', /line 3 .* dash .*lost: prefixes: \[\/a\]$/],
   ['rules:\n- users: [ada]\nrules:\n- kinds: [write]', /line 3 .*lost: rules: - users: \[ada\]$/],
   ['whenFull: drop\n---\nrules: [{kinds: [read]}]', /line 2 .*lost: rules: .*read/],
-])('starts with the policy %j, and names what it loses', async (policy, warning) => {
-  const warnings: string[] = [];
-  const logger = { ...SILENT_LOGGER, warn: (message: string) => void warnings.push(message) };
+])('refuses the policy %j, and names what it would lose', async (policy, error) => {
   const flags = { 'audit-log-path': temporary('log'), 'audit-policy': policy };
-  await (await startEtcd({ flags, logger })).stop();
-  expect(warnings).toContainEqual(expect.stringMatching(warning));
+  await expect(startEtcd({ flags })).rejects.toThrow(error);
 });
 
 const ROTATION = {

@@ -1,0 +1,119 @@
+// Looks at the archive before a start changes anything, and refuses a member whose cluster could
+// never write to its folder. What is unclear here, as when the bucket does not answer, is left to
+// the archiver, which applies the same rules before it writes. Loaded only with --archive-url.
+
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import type { Bucket } from '../../../lib/bucket/bucket.ts';
+import { openBucket } from '../../../lib/bucket/open-bucket.ts';
+import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { namesOf } from '../../archive/bucket-bytes.ts';
+import { isMarked } from '../../archive/entry-mark.ts';
+import {
+  type FolderError,
+  hasHistory,
+  isEncrypted,
+  otherHistoryError,
+  plaintextError,
+} from '../../archive/folder-claim.ts';
+import { FIRST_LOOK_MS_MAX, LOOK_MS_MAX } from '../../archive/limits.ts';
+import { claimName, claimsPath } from '../../archive/names.ts';
+import { readHead } from '../../archive/read-head.ts';
+import type { Head } from '../../archive/records.ts';
+import { formatId } from '../../cluster/member.ts';
+import { fetchMembers } from '../../cluster/transport/cluster-queries.ts';
+import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
+import { StartError } from '../../host/start-error.ts';
+import { createAsker, verifiedCluster } from '../boot/bootstrap.ts';
+import { withDiscoveredMembers } from '../boot/discovered-members.ts';
+import { isFounding, readHistory, type StoredHistory } from '../boot/stored-history.ts';
+import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
+
+/** A member that is about to found a cluster. */
+interface Founder {
+  readonly clusterId: bigint;
+  readonly otherPeerUrls: readonly string[];
+}
+
+/** Throws StartError. */
+export async function checkArchive(
+  config: ServerConfig,
+  archive: ArchiveConfig,
+  logger: Logger,
+): Promise<void> {
+  // The start itself reports a fault of the data directory or of the initial cluster.
+  const member = await identify(config).catch(() => undefined);
+  if (member === undefined) return;
+  const refusal = await look(config, archive, member).catch((error: unknown) => {
+    logger.warn('failed to read the archive, which does not prevent a start', { error });
+  });
+  if (refusal !== undefined) {
+    throw new StartError(refusal.message.replace('ARCHIVE', () => archive.url.replace(/\/+$/, '')));
+  }
+}
+
+/** Undefined if only other members know the cluster's ID. */
+async function identify(config: ServerConfig): Promise<Founder | StoredHistory | undefined> {
+  if (!(await isFounding(config))) return readHistory(config);
+  if (config.discovery.endpoints.length > 0) return undefined;
+  const { clusterId, members } = await verifiedCluster(
+    await withDiscoveredMembers(config, SILENT_LOGGER),
+  );
+  const others = members.filter(({ name }) => name !== config.name);
+  return { clusterId, otherPeerUrls: others.flatMap(({ peerUrls }) => peerUrls) };
+}
+
+async function look(
+  config: ServerConfig,
+  { url, store, keys }: ArchiveConfig,
+  member: Founder | StoredHistory,
+): Promise<FolderError | undefined> {
+  const isFounder = 'otherPeerUrls' in member;
+  const bucket = await openBucket(url, store);
+  const read = async (): Promise<{ isOther: boolean; isPlainRefused: boolean }> => {
+    const { head } = await readHead(bucket, formatId(member.clusterId));
+    const hasRecipients = keys.recipients.length + keys.recipientFiles.length > 0;
+    return {
+      isOther: await (isFounder ? hasHistory(bucket, member) : differs(bucket, member, head)),
+      isPlainRefused: !hasRecipients && (await isEncrypted(bucket, member, head)),
+    };
+  };
+  const limitMs = isFounder ? FIRST_LOOK_MS_MAX : LOOK_MS_MAX;
+  const { isOther, isPlainRefused } = await within(limitMs, read()).finally(() => bucket.close());
+  if (isOther && !(isFounder && (await isFounded(config, member)))) {
+    return otherHistoryError(member);
+  }
+  return isPlainRefused ? plaintextError(member) : undefined;
+}
+
+/** True only with proof: a member that was down lacks the end of its own cluster's archive. */
+async function differs(
+  bucket: Bucket,
+  history: StoredHistory,
+  head: Head | undefined,
+): Promise<boolean> {
+  const { origin, committed } = history;
+  if (origin === undefined) return false;
+  const claims = await namesOf(bucket, claimsPath(history));
+  if (claims.includes(claimName(history, origin)) || head === undefined) return false;
+  const entry = committed[head.last.index - 1];
+  return entry === undefined ? claims.length > 0 : !isMarked(entry, head.last);
+}
+
+/** The other founders may have formed the cluster, and begun its archive, before this one came. */
+async function isFounded(config: ServerConfig, founder: Founder): Promise<boolean> {
+  if (founder.otherPeerUrls.length === 0) return false;
+  const asker = createAsker(config, SILENT_LOGGER);
+  const remote = await fetchMembers(asker, founder.otherPeerUrls, FOUNDING_QUESTION_MS)
+    .catch(() => undefined)
+    .finally(() => asker.connector.close());
+  if (remote?.clusterId !== founder.clusterId) return false;
+  return remote.members.some(({ clientUrls }) => clientUrls.length > 0);
+}
+
+function within<Result>(limitMs: number, work: Promise<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const late = (): void => reject(new Error(`no answer within ${limitMs / 1000}s`));
+    const cancel = PROCESS_SCHEDULER.after(limitMs, late);
+    work.finally(cancel).then(resolve, reject);
+  });
+}
