@@ -8,6 +8,7 @@ import {
   RECIPIENTS_SCHEMA,
   recipientNames,
 } from './encryption-schema.ts';
+import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import {
   ARCHIVE_INTERVAL_MS_MAX,
   ARCHIVE_INTERVAL_MS_MIN,
@@ -102,6 +103,17 @@ export const ARCHIVE_STATUS_SCHEMA: Schema = record(
   },
 );
 
+/** Whether an update keeps the archive in this store, at the same place. */
+function isSamePlaceCel(store: 's3' | 'azure', name: 'bucket' | 'container'): string {
+  const [own, old] = [`self.archive.${store}`, `oldSelf.archive.${store}`];
+  const prefixOf = (place: string): string => `(has(${place}.prefix) ? ${place}.prefix : '')`;
+  return `(has(${own}) && has(${old}) && ${own}.${name} == ${old}.${name} && ${prefixOf(own)} == ${prefixOf(old)})`;
+}
+
+function placeOf({ s3, azure }: NonNullable<EtcdClusterSpec['archive']>): string {
+  return JSON.stringify([s3?.bucket, azure?.container, (s3 ?? azure)?.prefix ?? '']);
+}
+
 export const ARCHIVE_RULES: readonly Rule[] = [
   {
     scope: 'spec',
@@ -116,6 +128,18 @@ export const ARCHIVE_RULES: readonly Rule[] = [
     path: 'spec.archive.encryption.recipients',
     message: BAD_RECIPIENT,
     holds: ({ spec: { archive } }) => areRecipientsValid(archive?.encryption),
+  },
+  {
+    // A member without recipients does not start on an encrypted archive.
+    scope: 'spec',
+    path: 'spec.archive.encryption',
+    cel: `!has(self.archive) || has(self.archive.encryption) || !has(oldSelf.archive) || !has(oldSelf.archive.encryption) || !(${isSamePlaceCel('s3', 'bucket')} || ${isSamePlaceCel('azure', 'container')})`,
+    message: 'an encrypted archive stays encrypted: to remove encryption, also change the prefix',
+    holds: ({ spec: { archive } }, old) =>
+      archive === undefined ||
+      archive.encryption !== undefined ||
+      old?.spec.archive?.encryption === undefined ||
+      placeOf(archive) !== placeOf(old.spec.archive),
   },
   {
     scope: 'spec',

@@ -29,6 +29,9 @@ export const DENIED_FLAGS: readonly string[] = [
   'version',
 ];
 
+/** Switches that an earlier release had. Stored clusters may name them; members do not get them. */
+export const RETIRED_FLAGS: readonly string[] = ['archive-require-encryption'];
+
 /** All certificate flags, and other ways to find a cluster: discovery and the proxy of 3.5. */
 const DENIED_PATTERN = '-(file|auto-tls|client-cert-auth|cert-auth)(=|$)|^--(discovery|proxy)';
 
@@ -68,7 +71,7 @@ function knownPattern(): string {
       .map(([name]) => name)
       .join('|');
   const values = [
-    `(${names('bool')})(=([01tTfF]|true|false|TRUE|FALSE|True|False))?`,
+    `(${[names('bool'), ...RETIRED_FLAGS].join('|')})(=([01tTfF]|true|false|TRUE|FALSE|True|False))?`,
     `(${names('number')})=[-+]?[0-9][0-9a-zA-Z_]*`,
     `(${names('duration')})=[-+]?(0|([0-9]+([.][0-9]*)?(ns|us|ms|s|m|h))+)`,
     `(${names('text')})=.*`,

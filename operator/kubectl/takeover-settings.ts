@@ -194,7 +194,6 @@ const FATES: Readonly<Record<EtcdSetting, Fate>> = {
   'archive-azure-endpoint': ARCHIVE,
   'archive-azure-keys-dir': ARCHIVE,
   'archive-interval': ARCHIVE,
-  'archive-require-encryption': ARCHIVE,
   'archive-retention': ARCHIVE,
   'archive-s3-ca-file': ARCHIVE,
   'archive-s3-encryption': ARCHIVE,

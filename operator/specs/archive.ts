@@ -37,11 +37,6 @@ export function archiveMounts(
   }));
 }
 
-/** This variable follows from the recipients, so a member that lacks it needs no restart. */
-export function isHashedEnv({ name }: { readonly name?: unknown }): boolean {
-  return name !== 'ETCD_ARCHIVE_REQUIRE_ENCRYPTION';
-}
-
 export function archiveEnv({ spec: { archive } }: ClusterContext): readonly EnvVar[] {
   const store = objectStoreOf(archive ?? {});
   if (archive === undefined || store === undefined) return [];
@@ -51,7 +46,6 @@ export function archiveEnv({ spec: { archive } }: ClusterContext): readonly EnvV
     ...store.settings(`${DIRECTORY}/archive-ca`, `${DIRECTORY}/archive-keys`),
     ['age-recipient', encryption?.recipients.join(',')],
     ['age-identity-file', encryption?.identitySecretRef && `${DIRECTORY}/archive-identity`],
-    ['require-encryption', encryption && true],
     ['compress', compress || undefined],
     ['interval', interval],
     ['retention', retention],

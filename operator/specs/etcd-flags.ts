@@ -1,5 +1,6 @@
 // Builds a member's command line, using only flags that etcd 3.5, 3.6 and 3.7 all support.
 // initial-cluster and its state come from the environment (pod.ts).
+import { RETIRED_FLAGS } from '../api/extra-args.ts';
 import {
   clientUrl,
   clusterToken,
@@ -53,5 +54,7 @@ function optionArgs({ spec: { options } }: ClusterContext): readonly string[] {
     if (unit === 'bytes') return `--${flag}=${parseQuantity(`${value}`)}`;
     return `--${flag}=${unit === 'milliseconds' ? parseDuration(`${value}`) : value}`;
   });
-  return [...args, ...extraArgs];
+  const isRetired = (arg: string): boolean =>
+    RETIRED_FLAGS.some((flag) => arg.split('=')[0] === `--${flag}`);
+  return [...args, ...extraArgs.filter((arg) => !isRetired(arg))];
 }

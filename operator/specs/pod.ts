@@ -26,7 +26,7 @@ import {
   type MemberPlace,
   PORTS,
 } from '../api/names.ts';
-import { archiveEnv, archiveMounts, archiveVolumes, isHashedEnv } from './archive.ts';
+import { archiveEnv, archiveMounts, archiveVolumes } from './archive.ts';
 import { type ClusterContext, imageOf, ownerOf, placeOf } from './context.ts';
 import { etcdArgs } from './etcd-flags.ts';
 import { TERMINATION_GRACE_SECONDS } from './limits.ts';
@@ -120,14 +120,8 @@ export function configHash(context: ClusterContext): string {
   const encrypted = context.encrypted.filter((surface) => !context.opened.includes(surface));
   const place = { ...placeOf(context, 'any'), encrypted };
   const { containers, ...spec } = podSpec(context, place, '');
-  const [etcd, ...sidecars] = containers;
   const { labels, annotations } = context.spec.pod;
-  return fingerprint({
-    labels,
-    annotations,
-    spec,
-    containers: [{ ...etcd, env: etcd?.env?.filter(isHashedEnv) }, ...sidecars],
-  });
+  return fingerprint({ labels, annotations, spec, containers });
 }
 
 /** Copies the given fields, omitting undefined ones, which the Pod's type does not allow. */

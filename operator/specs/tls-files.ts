@@ -77,7 +77,10 @@ export function tlsArgs(context: ClusterContext): readonly string[] {
           '--peer-client-cert-auth=true',
         ]),
     ...(peer?.auto === true ? pair('peer-client-', 'tls-peer-client') : []),
-    ...(client?.crlSecretRef ? [`--client-crl-file=${DIRECTORY}/tls-client-crl/crl`] : []),
+    // A member refuses a list if it asks nobody for a certificate.
+    ...(client?.crlSecretRef && client.clientCertAuth
+      ? [`--client-crl-file=${DIRECTORY}/tls-client-crl/crl`]
+      : []),
     ...(peer?.crlSecretRef ? [`--peer-crl-file=${DIRECTORY}/tls-peer-crl/crl`] : []),
   ];
 }

@@ -21,6 +21,7 @@ export function exampleCluster(
 }
 
 export const GOOD_SPECS: readonly EtcdClusterSpec[] = [
+  { options: { extraArgs: ['--archive-require-encryption'] } },
   {
     pod: { securityContext: { runAsUser: null, fsGroupChangePolicy: null, seccompProfile: null } },
   },
@@ -381,7 +382,22 @@ export function pairOf({
   return [made(from), made(to)];
 }
 
+const ENCRYPTION = {
+  recipients: ['age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'],
+};
+
 export const CHANGES: readonly ChangeExample[] = [
+  ...[{ s3: { bucket: 'logs' } }, { azure: { account: 'etcd', container: 'logs' } }].flatMap(
+    (store): ChangeExample[] => {
+      const from = { archive: { ...store, encryption: ENCRYPTION } };
+      return [
+        { from, to: { archive: store }, problem: 'spec.archive.encryption' },
+        { from, to: { archive: { s3: { bucket: 'logs', prefix: 'plain' } } }, problem: '' },
+        { from, to: {}, problem: '' },
+        { from: { archive: store }, to: from, problem: '' },
+      ];
+    },
+  ),
   { from: {}, to: { storage: { medium: 'Memory' } }, problem: 'spec.storage.medium' },
   { from: {}, to: { storage: { storageClassName: 'x' } }, running: '3.7.1', problem: '' },
   {

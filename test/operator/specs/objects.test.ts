@@ -143,14 +143,16 @@ describe('the Pod', () => {
     expect(configHash(context({ archive: { s3 } }))).not.toBe(configHash(context()));
   });
 
-  it('requires encryption if the archive has recipients, and keeps the hash of 0.3.0', () => {
+  it('keeps the hash of 0.3.0 for an archive with recipients', () => {
     const recipients = ['age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'];
     const archive = { s3: { bucket: 'logs' }, encryption: { recipients } };
-    expect(pod({ archive }).spec.containers[0]?.env).toContainEqual({
-      name: 'ETCD_ARCHIVE_REQUIRE_ENCRYPTION',
-      value: 'true',
-    });
     expect(configHash(context({ archive }))).toBe('1fe5e5b45397dac8');
+  });
+
+  it('leaves out arguments with which a member would no longer start', () => {
+    const options = { extraArgs: ['--archive-require-encryption=true'] };
+    const client = { auto: true, clientCertAuth: false, crlSecretRef: { name: 'a', key: 'crl' } };
+    expect(JSON.stringify(pod({ options, tls: { client } }))).not.toMatch(/require-encr|crl-file/);
   });
 
   it('has no option that arguments could set past its rules', () => {
