@@ -13,7 +13,6 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['archive-azure-keys-dir', 'text'],
   ['archive-compress', 'bool'],
   ['archive-interval', 'duration'],
-  ['archive-require-encryption', 'bool'],
   ['archive-retention', 'duration'],
   ['archive-s3-ca-file', 'text'],
   ['archive-s3-encryption', 'text'],
@@ -174,7 +173,6 @@ export type EtcdSetting =
   | 'archive-azure-keys-dir'
   | 'archive-compress'
   | 'archive-interval'
-  | 'archive-require-encryption'
   | 'archive-retention'
   | 'archive-s3-ca-file'
   | 'archive-s3-encryption'
