@@ -2,9 +2,9 @@
 
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { decodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
-import { decodeCommand } from '../../apply/command.ts';
 import type { ServerConfig } from '../../config/config.ts';
-import { type Entry, EntryType } from '../../raft/types.ts';
+import { MemoryLog } from '../../raft/memory-log.ts';
+import type { Entry } from '../../raft/types.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { readReplacement } from '../../storage/disk-records.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
@@ -18,6 +18,7 @@ import { WalError } from '../../storage/wal/wal-error.ts';
 import { parseImage } from '../../v2/image-reader.ts';
 import { hasDatabase } from './prepare-database.ts';
 import { findLog } from './raft-log.ts';
+import { openV2Store } from './v2-content.ts';
 
 export interface StoredHistory {
   readonly clusterId: bigint;
@@ -44,20 +45,15 @@ export function readHistory(config: ServerConfig): StoredHistory | undefined {
     const origin = parseImage(snapshot.data).origin || undefined;
     return { clusterId: readClusterId(wal), origin, committed: [] };
   }
-  const { start, contents } = findLog(wal, snapshots, SILENT_LOGGER);
-  const committed = start.index === 0 ? contents.entries.slice(0, contents.hardState.commit) : [];
-  return { clusterId: contents.metadata.clusterId, origin: originOf(committed), committed };
-}
-
-/** As raft-membership.ts finds it when it applies these entries. */
-function originOf(entries: readonly Entry[]): string | undefined {
-  for (const { type, data } of entries) {
-    if (type !== EntryType.normal || data.length === 0) continue;
-    const { kind, request } = decodeCommand(data);
-    if (kind === 'v2') return request.id.toString(16);
-    if (kind === 'clusterMemberAttrSet') return request.id?.toString(16);
-  }
-  return undefined;
+  const { start, snapshotData, contents } = findLog(wal, snapshots, SILENT_LOGGER);
+  const { metadata, entries, hardState } = contents;
+  const { clusterId } = metadata;
+  if (start.index > 0) return { clusterId, origin: undefined, committed: [] };
+  const committed = entries.slice(0, hardState.commit);
+  const log = new MemoryLog(start, committed);
+  const position = { index: committed.length };
+  const v2 = openV2Store({ snapshotData, snapshotIndex: 0, metadata, log, position }, config);
+  return { clusterId, origin: v2.origin || undefined, committed };
 }
 
 /** Every segment begins with the metadata, so the entries need not be read. */
