@@ -1,6 +1,6 @@
 // Goal: members that lost their disks do not take over their archive, and no other member is taken
-// for one. Method: real members and a folder. A failure means that the only copy of a cluster's data
-// is deleted, or that a healthy cluster does not start or is not archived.
+// for one. Method: real members and a folder. A failure means that the only copy of the data is
+// deleted, or that a healthy cluster does not start or is not archived.
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
