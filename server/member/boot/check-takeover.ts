@@ -1,6 +1,7 @@
 // Decides from the files of a Go etcd, before any of them is changed, whether a start on them would
 // be refused later. Go etcd must be able to continue after a refusal.
 
+import { existsSync, statSync } from 'node:fs';
 import { compareMinorVersions, SERVER_VERSION } from '../../../lib/base/version.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
@@ -19,13 +20,20 @@ export async function checkTakeover(
   refuseNewerCluster(database.clusterVersion);
   if (log !== undefined && !config.enableV2) refuseV2Keys(config, database.index, log);
   // A member needs these only once it runs, and by then it may have raised the cluster version.
-  if (config.rootPassword !== undefined && database.isUnused) {
-    readRootPassword(config, config.rootPassword);
+  const { rootPassword, archive } = config;
+  if (rootPassword !== undefined && database.isUnused && !isPipe(rootPassword.file)) {
+    readRootPassword(config, rootPassword);
   }
-  if (config.archive !== undefined) {
+  if (archive !== undefined) {
     const { readKeys } = await import('../../../lib/age/keys.ts');
-    await readKeys(config.archive.keys);
+    const recipientFiles = archive.keys.recipientFiles.filter((path) => !isPipe(path));
+    await readKeys({ ...archive.keys, recipientFiles });
   }
+}
+
+/** A pipe can be read only once, so it is left to the member. */
+function isPipe(path: string): boolean {
+  return existsSync(path) && statSync(path).isFIFO();
 }
 
 /** etcd: server/etcdserver/version/downgrade.go MustDetectDowngrade. */

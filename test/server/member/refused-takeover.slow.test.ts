@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { TestCluster } from '../../support/cluster.ts';
 import type { TestMember } from '../../support/cluster-member.ts';
+import { MemberProcess } from '../../support/member-process.ts';
 import { SERVER_BIN } from '../../support/paths.ts';
 import { run } from '../../support/run.ts';
 
@@ -60,6 +61,22 @@ it('changes no file when the settings or the version are refused', () =>
       expect(contentOf(member)).toEqual(newer);
     },
   ));
+
+it('leaves a root password in a pipe for the member to read', () =>
+  TestCluster.run({ size: 1, kind: 'etcd' }, async (cluster) => {
+    const member = cluster.member('a');
+    await member.stop();
+    const prefix = [
+      'bash',
+      '-c',
+      'exec 3< <(echo secret); ETCD_ROOT_PASSWORD_FILE=/dev/fd/3 exec "$@"',
+      '-',
+    ];
+    const { dataDir, clientPort, peerPort } = member;
+    const ours = await MemberProcess.start({ dataDir, clientPort, peerPort, prefix });
+    await ours.kill();
+    expect(ours.log).toContain('enabled authentication with ETCD_ROOT_PASSWORD');
+  }));
 
 it('gives the database back when the peers have other data', () =>
   TestCluster.run({ size: 3, kind: 'etcd', args: ['--snapshot-count=5'] }, async (cluster) => {
