@@ -3,7 +3,7 @@
 // compaction.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { utf8Text } from '../../lib/base/bytes.ts';
+import { maybeUtf8Text } from '../../lib/base/bytes.ts';
 import { anySignal } from '../../lib/process/any-signal.ts';
 import { EventType, type KeyValue } from '../../lib/proto/gen/kv.ts';
 import {
@@ -52,8 +52,8 @@ export interface InformerOptions<Value> extends Pick<CallOptions, 'signal' | 'ti
 type Change = readonly [key: string, kv: KeyValue | undefined];
 
 /**
- * A local copy of the keys under a prefix, kept current by a watch. Keys must be UTF-8. Readers
- * never see a part of a transaction.
+ * A local copy of the keys under a prefix, kept current by a watch. A key that is not UTF-8 counts
+ * as invalid. Readers never see a part of a transaction.
  * @example
  * ```ts
  * await using web = await Informer.open(client, 'services/web/', { codec: textCodec });
@@ -226,7 +226,7 @@ export class Informer<Value> implements AsyncDisposable {
     let revision = 0;
     for await (const { header, kvs } of rangePages(this.#client.kv, this.#prefix, paging)) {
       revision ||= header?.revision ?? 0;
-      for (const kv of kvs) listed.set(utf8Text(kv.key), kv);
+      for (const kv of kvs) listed.set(keyOf(kv), kv);
     }
     const deleted = [...this.#stamps.keys()].filter((key) => !listed.has(key));
     // Key by key: after a restore of the cluster a record may be older than the one here.
@@ -245,7 +245,7 @@ export class Informer<Value> implements AsyncDisposable {
     if (kv === undefined) return true;
     for (const stamp of this.#stamps.values())
       if (Number.parseInt(stamp, 10) > kv.modRevision) return false;
-    return this.#stamps.get(utf8Text(kv.key)) === stampOf(kv);
+    return this.#stamps.get(keyOf(kv)) === stampOf(kv);
   }
 
   async #watch(): Promise<void> {
@@ -258,7 +258,7 @@ export class Informer<Value> implements AsyncDisposable {
     this.#watcher = watcher;
     for await (const { header, events } of watcher) {
       const changes = events.flatMap(({ type, kv }): Change[] =>
-        kv === undefined ? [] : [[utf8Text(kv.key), type === EventType.delete ? undefined : kv]],
+        kv === undefined ? [] : [[keyOf(kv), type === EventType.delete ? undefined : kv]],
       );
       const reached = events.at(-1)?.kv?.modRevision ?? header?.revision ?? 0;
       this.#apply(changes, Math.max(this.#revision, reached));
@@ -288,6 +288,7 @@ export class Informer<Value> implements AsyncDisposable {
     }
     this.#stamps.set(key, stampOf(kv));
     try {
+      if (maybeUtf8Text(kv.key) === undefined) throw new TypeError('the key is not UTF-8 text');
       const value = codec.decode(kv.value);
       this.#map.set(key, value);
       return () => onChange?.(key, value);
@@ -295,6 +296,11 @@ export class Informer<Value> implements AsyncDisposable {
       return () => (onInvalid ? onInvalid(cause, key) : onError(invalidValue(key, cause)));
     }
   }
+}
+
+/** A key that is not text gets a name with a lone surrogate, which no other key can have. */
+function keyOf({ key }: KeyValue): string {
+  return maybeUtf8Text(key) ?? `\ud800${Buffer.from(key).toString('hex')}`;
 }
 
 function warn(error: Error): void {

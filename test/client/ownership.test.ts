@@ -82,6 +82,18 @@ it('runForLeader stops the work at a loss, leads again, and resigns when aborted
   ).rejects.toThrow('bug');
 });
 
+it('an informer merges no keys that are not text', async () => {
+  const { client } = etcd;
+  const onInvalid = vi.fn();
+  await client.kv.put('bytes/\ufffd', '1');
+  for (const last of [0xfe, 0xff])
+    await client.kv.put(Buffer.from([...Buffer.from('bytes/'), last]), '2');
+  await using informer = await Informer.open(client, 'bytes/', { codec: jsonCodec(), onInvalid });
+  expect([...informer.values]).toEqual([['bytes/\ufffd', 1]]);
+  expect(onInvalid).toHaveBeenCalledTimes(2);
+  await client.kv.delete('bytes/', { prefix: true });
+});
+
 it('an informer keeps the last good value, and reports the bad one', async () => {
   const { client } = etcd;
   const [codec, onInvalid] = [jsonCodec(), vi.fn()];
