@@ -46,6 +46,10 @@ export function tlsTowardsClients(
     throw new CommandFailure('selfSignedCertValidity is invalid,it should be greater than 0');
   }
   const trustedCaFile = values.text('trusted-ca-file');
+  const crlFile = values.text('client-crl-file');
+  if (crlFile !== '' && trustedCaFile === '') {
+    throw new CommandFailure('--client-crl-file would refuse nobody without --trusted-ca-file');
+  }
   const given = { certFile: values.text('cert-file'), keyFile: values.text('key-file') };
   const isGiven = trustedCaFile + given.certFile + given.keyFile !== '';
   if (!isGiven && !values.isOn('auto-tls')) return undefined;
@@ -53,7 +57,6 @@ export function tlsTowardsClients(
   const files = isGiven
     ? given
     : keepSelfSigned({ directory, hosts: [host], validityYears, side: 'proxy', logger });
-  const crlFile = values.text('client-crl-file');
   return {
     ...range,
     ...files,
