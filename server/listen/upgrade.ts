@@ -4,14 +4,17 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocketServer } from 'ws';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { HttpHandler } from '../http/types.ts';
 import { type ConnectionContext, identifyPeer } from './connection-context.ts';
+import { askHandler, buildHttpRequest, nodeHeaders } from './http-message.ts';
 import { WebSocketExchange } from './websocket-exchange.ts';
 
 /** Fields that request an upgrade. Connection is filtered separately because it has other uses. */
 const DROPPED_FIELDS: ReadonlySet<string> = new Set(['upgrade', 'http2-settings']);
 
 const SUBPROTOCOL = 'Bearer';
+const FORBIDDEN = 403;
 
 export function takeUpgrades(
   server: Server,
@@ -22,6 +25,15 @@ export function takeUpgrades(
     noServer: true,
     clientTracking: false,
     maxPayload: context.httpBodyBytesMax,
+    // The handshake takes the place of the preflight that browsers do not send for a WebSocket.
+    verifyClient: ({ req }, done) => {
+      const headers = nodeHeaders(req);
+      const parts = { method: 'OPTIONS', target: req.url ?? '/', headers, body: EMPTY_BYTES };
+      const preflight = buildHttpRequest(parts, identifyPeer(req.socket), { onGone: undefined });
+      askHandler(handler, preflight, context.logger, ({ status, body }) =>
+        done(status !== FORBIDDEN, status, String(body)),
+      );
+    },
     handleProtocols: (protocols) => (protocols.has(SUBPROTOCOL) ? SUBPROTOCOL : false),
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, rest: Buffer) => {

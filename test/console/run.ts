@@ -1,6 +1,6 @@
 // Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
 // members by roles and labels, and axe audits each view. A failure names the step.
-// `npm run test:slow -- console [views] [daily] [sessions] [tenants] [outage] [disks] [tls] [scroll]`
+// `npm run test:slow -- console [views] [daily] [sessions] [tenants] [outage] [disks] [tls] [scroll] [origins]`
 // `--screenshots` retakes the manual's pictures. CHROMIUM_BIN names the browser.
 
 import { chromium } from 'playwright-core';
@@ -8,6 +8,7 @@ import { runSuite } from '../support/suite.ts';
 import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';
 import { DAILY_STEPS } from './daily-steps.ts';
 import { DISK_SETTING, DISK_STEPS } from './disk-steps.ts';
+import { checkOrigins, FOREIGN_NAME } from './origin-steps.ts';
 import { OUTAGE_SETTING, OUTAGE_STEPS } from './outage-steps.ts';
 import { SCROLL_SETTING, SCROLL_STEPS } from './scroll-steps.ts';
 import { SESSION_STEPS } from './session-steps.ts';
@@ -28,19 +29,26 @@ const STORIES = [
 
 const browser = await chromium.launch({
   executablePath: process.env['CHROMIUM_BIN'] ?? '/usr/bin/chromium',
+  args: [`--host-resolver-rules=MAP *${FOREIGN_NAME} 127.0.0.1`],
 });
 await runSuite({
   title: 'console',
   around: (_tally, runParts) => runParts().finally(() => browser.close()),
-  parts: STORIES.map(([name, setting, steps]) => ({
-    name,
-    run: (tally) =>
-      tally.tell(name, (told) =>
-        withStage(browser, setting, async (stage) => {
-          for (const [title, step] of Object.entries(steps)) {
-            await told.run(title, async () => String((await step(stage)) ?? ''));
-          }
-        }),
-      ),
-  })),
+  parts: [
+    ...STORIES.map(([name, setting, steps]) => ({
+      name,
+      run: (tally) =>
+        tally.tell(name, (told) =>
+          withStage(browser, setting, async (stage) => {
+            for (const [title, step] of Object.entries(steps)) {
+              await told.run(title, async () => String((await step(stage)) ?? ''));
+            }
+          }),
+        ),
+    })),
+    {
+      name: 'origins',
+      run: (tally) => tally.run('pages of other sites are refused', () => checkOrigins(browser)),
+    },
+  ],
 });
