@@ -62,6 +62,7 @@ it.each<[Row, string]>([
     ],
     'without an https URL',
   ],
+  [['', `${CLIENT}  client-cert-auth: true\n  trusted-ca-file:`], 'trusted-ca-file is empty'],
   [['ETCD_AUDIT_LOG_PAHT=/a'], 'set ETCD_AUDIT_LOG_PATH'],
   [['', 'audit-log-path: /a\naudit-policy-flie: p'], 'set audit-policy-file'],
   [['--audit-log-path=/a ETCD_AUDIT_POLICY_FILE='], 'ETCD_AUDIT_POLICY_FILE is empty'],
