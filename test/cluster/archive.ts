@@ -166,7 +166,7 @@ async function expectRestored(
   ];
   await restore(cluster, archive, flags, member.name);
   // Beside the archive of the old cluster it begins one of its own.
-  await cluster.restart(member);
+  await (await member.launch(`${member.name}=${member.peerUrl}`, 'new')).ready();
   const { leases } = await member.client.leases.list();
   invariant(leases.length === leaseCount, `${leases.length} leases of ${leaseCount}`);
 }
