@@ -7,7 +7,7 @@ import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../lib/base/version.ts';
 import { readStatus } from '../cluster/member-status.ts';
 import { fetchHashKv } from '../cluster/transport/cluster-queries.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
-import { senderOf } from '../cluster/transport/peer-headers.ts';
+import { hasFeature, senderOf } from '../cluster/transport/peer-headers.ts';
 import { membersAt, statusAt } from '../cluster/transport/repair-survey.ts';
 import { createRepairTicket } from '../cluster/transport/repair-ticket.ts';
 import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';
@@ -108,10 +108,10 @@ function connect(
   });
   const network = createPeerNetwork(member, ports, logging);
   const { transport, peerClient } = network;
-  let hasGoPeer = false;
+  let hasPeerWithoutRaise = false;
   network.server.prependListener('request', ({ headers }) => {
-    hasGoPeer ||=
-      headers['x-etcd-ts-features'] === undefined && senderOf(headers, clusterId) !== undefined;
+    hasPeerWithoutRaise ||=
+      !hasFeature(headers, 'raise') && senderOf(headers, clusterId) !== undefined;
     support.onRequest(headers);
     notePriority(member, headers);
   });
@@ -134,7 +134,7 @@ function connect(
     onRestored: network.onRestored,
     activeSinceMs: (id) => transport.activeSince(id),
     activePeers: () => transport.activePeers(),
-    hasGoPeer: () => hasGoPeer,
+    hasPeerWithoutRaise: () => hasPeerWithoutRaise,
     askHash: ({ peerUrls }, revision) =>
       fetchHashKv(
         peerClient,

@@ -34,7 +34,7 @@ export function requestHeaders(identity: Identity): Record<string, string> {
     'X-Server-Version': identity.serverVersion,
     'X-Min-Cluster-Version': identity.minClusterVersion,
     'X-Etcd-Cluster-ID': formatId(identity.clusterId),
-    'X-Etcd-Ts-Features': identity.takesFiles === true ? `quotas,${FILES_FEATURE}` : 'quotas',
+    'X-Etcd-Ts-Features': `quotas,raise${identity.takesFiles === true ? `,${FILES_FEATURE}` : ''}`,
     'X-Etcd-Ts-Leader-Priority': String(identity.leaderPriority ?? 0),
     'X-PeerURLs': identity.localPeerUrls.join(','),
   };
@@ -47,7 +47,12 @@ export function senderOf(headers: IncomingHttpHeaders, clusterId: bigint): Membe
 }
 
 export function takesFiles(headers: IncomingHttpHeaders): boolean {
-  return headerText(headers, 'x-etcd-ts-features').split(',').includes(FILES_FEATURE);
+  return hasFeature(headers, FILES_FEATURE);
+}
+
+/** Go etcd announces none. */
+export function hasFeature(headers: IncomingHttpHeaders, feature: string): boolean {
+  return headerText(headers, 'x-etcd-ts-features').split(',').includes(feature);
 }
 
 export function announcedPriority(headers: IncomingHttpHeaders): number | undefined {

@@ -13,7 +13,7 @@ type Member = Parts<'host' | 'config' | 'store' | 'membership' | 'node' | 'snaps
 /** Calls `done` once the member may publish its client URLs. Returns the function that stops it. */
 export function raiseRevision(
   member: Member,
-  { hasGoPeer }: Pick<MemberLinks, 'hasGoPeer'>,
+  { hasPeerWithoutRaise }: Pick<MemberLinks, 'hasPeerWithoutRaise'>,
   logger: Logger,
   done: () => void,
 ): () => void {
@@ -25,9 +25,9 @@ export function raiseRevision(
   let isProposing = false;
   // It polls, because a proposal gets no response if a snapshot brings the raised revision.
   const cancel = host.scheduler.every(config.heartbeatIntervalMs, () => {
-    // Go etcd cannot apply the entry. By the time there is a leader, the peers have connected.
+    // Not every peer can apply the entry. By the time there is a leader, they have connected.
     if (!store.isReady || node.leader === 0n) return;
-    if (!isDue(member) || hasGoPeer?.() === true) {
+    if (!isDue(member) || hasPeerWithoutRaise?.() === true) {
       cancel();
       // A member that starts later gets a snapshot in place of the entry.
       member.snapshots.forgetHistory();

@@ -72,8 +72,8 @@ export interface MemberLinks extends NetworkHooks {
   /** Closes or reopens all Raft connections. Peers take a suspended member for down. */
   setSuspended(isSuspended: boolean): void;
   activePeers(): number;
-  /** Whether a member that runs Go etcd has connected. */
-  readonly hasGoPeer?: () => boolean;
+  /** Whether a member that cannot apply a raise of the revision has connected. */
+  readonly hasPeerWithoutRaise?: () => boolean;
   askHash(peer: Member, revision: number): Promise<PeerHashKv>;
   openPeers(): Promise<void>;
   /** Probes are answered from then on, and calls wait for `serve`. */

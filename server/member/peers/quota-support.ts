@@ -4,7 +4,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { formatId } from '../../cluster/member.ts';
-import { headerText, senderOf } from '../../cluster/transport/peer-headers.ts';
+import { hasFeature, senderOf } from '../../cluster/transport/peer-headers.ts';
 import { type Message, MessageType } from '../../raft/types.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
@@ -27,7 +27,7 @@ export class QuotaSupport {
   onRequest(headers: IncomingHttpHeaders): void {
     const id = senderOf(headers, this.#member.membership.clusterId);
     if (id === undefined) return;
-    this.#supports.set(id, headerText(headers, 'x-etcd-ts-features').split(',').includes('quotas'));
+    this.#supports.set(id, hasFeature(headers, 'quotas'));
   }
 
   unsupportedMembers(): string[] {
