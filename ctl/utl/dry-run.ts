@@ -74,17 +74,16 @@ export async function inspectSettings(config: ServerConfig): Promise<readonly Fi
       openTokens({ ...authToken, ttlSeconds: authTokenTtlSeconds }, time);
       return [];
     },
+    () => {
+      if (audit !== undefined) readAuditPolicy(audit);
+      return [];
+    },
     async () => (archive ? archiveKeyWarnings(archive, await readKeys(archive.keys)) : []),
   ];
   const findings = checks.map((check) =>
     orRefusal(async () => (await check()).map((text) => ({ kind: 'warning', text }))),
   );
-  // Only advice, because scripts that check such a policy before a start must still start.
-  const losses = orRefusal(async () => {
-    const { warnings = [] } = audit === undefined ? {} : readAuditPolicy(audit);
-    return warnings.map((text) => ({ kind: 'warning', text, isAdvice: true }));
-  });
-  const found = (await Promise.all([...findings, losses])).flat();
+  const found = (await Promise.all(findings)).flat();
   // Listeners would report a bad certificate a second time.
   if (found.some(({ kind }) => kind === 'refused')) return found;
   return [...found, ...(await orRefusal(() => checkAddresses(config).then(() => [])))];

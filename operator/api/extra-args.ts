@@ -30,7 +30,10 @@ export const DENIED_FLAGS: readonly string[] = [
 ];
 
 /** Switches that an earlier release had. Stored clusters may name them; members do not get them. */
-export const RETIRED_FLAGS: readonly string[] = ['archive-require-encryption'];
+export const RETIRED_FLAGS: readonly string[] = [
+  'archive-require-encryption',
+  'auth-end-revoked-streams',
+];
 
 /** All certificate flags, and other ways to find a cluster: discovery and the proxy of 3.5. */
 const DENIED_PATTERN = '-(file|auto-tls|client-cert-auth|cert-auth)(=|$)|^--(discovery|proxy)';

@@ -6,6 +6,9 @@ import type { EnvVar } from '../api/kube-objects.ts';
 import type { StringMap } from '../api/meta.ts';
 import type { ClusterContext } from './context.ts';
 
+/** A pinned image of 0.7.0 needs it to end the watches of a user who loses access. */
+const END_STREAMS_VARIABLE = 'ETCD_AUTH_END_REVOKED_STREAMS';
+
 export function tenancyEnv({ spec, endsStreamsByDefault }: ClusterContext): readonly EnvVar[] {
   const { enabled = false, rules = [], whenFull } = spec.audit ?? {};
   // Sorted keys: the text is part of the Pod's fingerprint.
@@ -14,11 +17,17 @@ export function tenancyEnv({ spec, endsStreamsByDefault }: ClusterContext): read
     ...(whenFull && { whenFull }),
   });
   const settings = {
-    ...((spec.endRevokedStreams ?? endsStreamsByDefault) && { 'auth-end-revoked-streams': 'true' }),
     // Kubernetes expands $(NAME) in a value.
     ...(enabled && { 'audit-log-path': '-', 'audit-policy': policy.replaceAll('$', '\\u0024') }),
   };
-  return settingsAsEnv(spec, settings);
+  const isAsked =
+    (spec.endRevokedStreams ?? endsStreamsByDefault) === true ||
+    (spec.options.extraArgs ?? []).some((arg) => arg.startsWith('--auth-end-revoked-streams'));
+  const endsStreams = isAsked && !spec.pod.env?.some(({ name }) => name === END_STREAMS_VARIABLE);
+  return [
+    ...(endsStreams ? [{ name: END_STREAMS_VARIABLE, value: 'true' }] : []),
+    ...settingsAsEnv(spec, settings),
+  ];
 }
 
 /** Leaves out those that the user has set, since a member refuses a setting that is given twice. */

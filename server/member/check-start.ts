@@ -37,7 +37,7 @@ export async function checkBitnamiSettings(
   if (expectsSnapshot) {
     throw new StartError(
       `ETCD_START_FROM_SNAPSHOT is set, but ${dataDir} has no data, and a member does not restore by itself: ` +
-        `run "etcdutl snapshot restore FILE --data-dir ${dataDir}" first (docs/restore.md), or remove the variable to start empty`,
+        `run "etcdutl snapshot restore FILE --bump-revision auto --mark-compacted --data-dir ${dataDir}" first (docs/restore.md), or remove the variable to start empty`,
     );
   }
   if (rootPassword !== undefined && !isPipe(rootPassword)) readRootPassword(config, rootPassword);

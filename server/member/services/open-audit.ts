@@ -35,7 +35,7 @@ export interface OpenAudit {
 
 /** Throws StartError. */
 export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: number): OpenAudit {
-  const { policy } = readAuditPolicy(config);
+  const policy = readAuditPolicy(config);
   try {
     return { policy, file: new AuditFile(config.path, config.rotation, logger, bufferBytes) };
   } catch (cause) {
@@ -44,16 +44,13 @@ export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: num
 }
 
 /** Refuses a text of which YAML would discard a part. Throws StartError. */
-export function readAuditPolicy({ policy, policyFile }: AuditConfig): {
-  readonly policy: AuditPolicy;
-  readonly warnings?: never[];
-} {
+export function readAuditPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
   const source = policyFile === '' ? '--audit-policy' : `audit policy ${policyFile}`;
   try {
     const text = policyFile === '' ? policy : readPolicyFile(policyFile);
     const document = parseYaml(text);
     const [loss] = findLosses(text);
-    if (loss === undefined) return { policy: new AuditPolicy(document) };
+    if (loss === undefined) return new AuditPolicy(document);
     throw new Error(`${loss.problem}, so this would be lost: ${shorten(loss.lost)}`);
   } catch (cause) {
     throw new StartError(`invalid ${source}: ${messageOf(cause)}`, { cause });

@@ -69,7 +69,8 @@ it('ends revoked streams in new clusters only, unless the spec decides', () => {
   const env = (spec) => tenancyEnv({ spec: resolveSpec(spec), endsStreamsByDefault: true });
   expect(env({})).toEqual([{ name: 'ETCD_AUTH_END_REVOKED_STREAMS', value: 'true' }]);
   expect(env({ auth: { endRevokedStreams: false } })).toEqual([]);
-  expect(env({ options: { extraArgs: ['--auth-end-revoked-streams=false'] } })).toEqual([]);
+  const extraArgs = ['--auth-end-revoked-streams'];
+  expect(env({ auth: { endRevokedStreams: false }, options: { extraArgs } })).toEqual(env({}));
 });
 
 it('passes an audit policy that Kubernetes does not expand', () => {
