@@ -76,10 +76,15 @@ it('a renewal that overtook it is told at once', () => {
   grant(1);
   time.advance(INTERVAL_MS);
   expect(proposed[0]).toEqual([{ id: 1n, remainingTtlSeconds: 600 }]);
-  lessor.renew(1n, time.monotonicMs());
+  // The checkpoint is lost, so the renewal's own one overtakes its repetition.
+  answers.shift()?.(false);
+  expect(lessor.renew(1n, time.monotonicMs())).toEqual({ kind: 'checkpointed' });
+  lessor.checkpoint(1n, 0, true);
+  expect(lessor.renew(1n, time.monotonicMs())).toEqual({ kind: 'renewed', ttlSeconds: 900 });
+  time.advance(500);
   answers.shift()?.(true);
   time.advance(1000);
-  expect(proposed[1]).toEqual([{ id: 1n, remainingTtlSeconds: 0 }]);
+  expect(proposed[2]).toEqual([{ id: 1n, remainingTtlSeconds: 0 }]);
   answers.shift()?.(true);
   expect(lessor.renew(1n, time.monotonicMs())).toEqual({ kind: 'renewed', ttlSeconds: 900 });
 });
