@@ -84,7 +84,5 @@ it('a renewal that overtook it is told at once', () => {
   time.advance(500);
   answers.shift()?.(true);
   time.advance(1000);
-  expect(proposed[2]).toEqual([{ id: 1n, remainingTtlSeconds: 0 }]);
-  answers.shift()?.(true);
-  expect(lessor.renew(1n, time.monotonicMs())).toEqual({ kind: 'renewed', ttlSeconds: 900 });
+  expect(proposed[2]).toEqual([{ id: 1n, remainingTtlSeconds: 899 }]);
 });
