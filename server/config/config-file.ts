@@ -30,6 +30,8 @@ const SECTIONS: ReadonlySet<string> = new Set([
   'socket-options',
 ]);
 
+const PROTECTING_SECTION = /secur|tls|ssl|^(?:client|peer|auth|audit|archive)/;
+
 const FLAG_OF_KEY: ReadonlyMap<string, Flag> = flagsByKey();
 
 /** The flags that the text of a file sets. Throws ConfigError. */
@@ -37,7 +39,7 @@ export function parseConfigFile(text: string): FileFlags {
   const found: Found = { values: new Map(), empty: new Set(), unitless: new Set(), ignored: [] };
   for (const [key, value] of topLevel(text)) {
     const section = key.toLowerCase();
-    const isMisspelt = isRecord(value) && nearestWords(section, SECTIONS).length > 0;
+    const isMisspelt = isRecord(value) && !FLAG_OF_KEY.has(section) && looksLikeSection(section);
     if (!SECTIONS.has(section) && !isMisspelt) {
       readKey(key, value, found);
       continue;
@@ -53,6 +55,11 @@ export function parseConfigFile(text: string): FileFlags {
     found.ignored.push(...discardedKeys(loss));
   }
   return { ...found, show: keyOf, notes };
+}
+
+/** Unlike the mapping of another tool, its keys were probably meant for the member. */
+function looksLikeSection(name: string): boolean {
+  return PROTECTING_SECTION.test(name) || nearestWords(name, SECTIONS).length > 0;
 }
 
 /** The keys inside a repeated section or a later document. Repeating a single key overrides it. */

@@ -39,6 +39,8 @@ export function buildSecurity(
   const isForOthers = usesClientTls(urls) && clientUrls.every(isLocal);
   checkCertificateRules('client', clientTls, isForOthers || clientUrls.some(isSecure));
   checkCertificateRules('peer', peerTls, urls.listenPeerUrls.some(isSecure));
+  refusePlainBypass('--client-cert-auth', clientTls, clientUrls);
+  refusePlainBypass('--peer-client-cert-auth', peerTls, urls.listenPeerUrls);
   return {
     clientTls,
     peerTls,
@@ -200,6 +202,17 @@ function checkCertificateRules(side: 'client' | 'peer', tls: TlsConfig, hasHttps
     ? `${prefix}client-cert-auth and ${prefix}trusted-ca-file`
     : `an https URL in --listen-${side}-urls`;
   throw new ConfigError(`${rule} protects nothing without ${need}: add that, or remove it`);
+}
+
+/** A port with both schemes is accepted, since that is how a running cluster moves to TLS. */
+function refusePlainBypass(flag: string, tls: TlsConfig, urls: readonly EndpointUrl[]): void {
+  const hasTwin = ({ host, port }: EndpointUrl): boolean =>
+    urls.some((url) => isSecure(url) && url.host === host && url.port === port);
+  const open = urls.find((url) => !isLocal(url) && !hasTwin(url));
+  if (!tls.clientCertAuth || open === undefined) return;
+  throw new ConfigError(
+    `${flag} does not protect ${open.text}: use https or a loopback address there, or remove the flag until that URL is gone`,
+  );
 }
 
 /** etcd: server/auth/store.go decomposeOpts. */

@@ -88,7 +88,11 @@ function certificateRules(side: '' | 'peer-', tls: TlsConfig, isUsed: boolean): 
   const isClient = side === '';
   return [
     { flag: `${side}client-cert-auth`, value: ON, isMissing: !wantsClientCertificate(tls) },
-    { flag: `${side}trusted-ca-file`, isMissing: isUsed && tls.trustedCaFile === '' },
+    {
+      flag: `${side}trusted-ca-file`,
+      name: /(?<!key)$/,
+      isMissing: isUsed && tls.trustedCaFile === '',
+    },
     {
       flag: isClient ? 'client-crl-file' : 'peer-crl-file',
       keys: [`${side}crl-file`],
@@ -114,7 +118,7 @@ function meantBy(
   protections: readonly Protection[],
 ): readonly Protection[] {
   const path = flagNameOf(written).split('.');
-  const key = path.at(-1) ?? '';
+  const key = ACCEPTED_FLAGS.has(path.join('-')) ? path.join('-') : (path.at(-1) ?? '');
   if (path.length > 1 && path[0] === 'discovery-config') return [];
   const byName = new Map(
     protections.flatMap((each) => [each.flag, ...(each.keys ?? [])].map((n) => [n, each] as const)),
@@ -122,10 +126,10 @@ function meantBy(
   const known = new Set([...ACCEPTED_FLAGS.keys(), ...byName.keys()]);
   const isOfPeers = path.length > 1 && path[0]?.startsWith('peer') && !key.startsWith('peer');
   const word = isOfPeers && nearestWords(`peer-${key}`, known).length > 0 ? `peer-${key}` : key;
-  // Scripts have variables such as ETCD_CLIENT_CERT, which are the beginning of a flag.
-  const isVariable = written.startsWith('ETCD_');
+  // A script's ETCD_CLIENT_CERT or a key such as `host` is the beginning of a flag by chance.
+  const mayBeOther = written.startsWith('ETCD_') || !word.includes('-');
   const near = (known.has(word) ? [word] : nearestWords(word, known)).filter(
-    (name) => !(isVariable && name.startsWith(word) && name.length > word.length + 2),
+    (name) => !(mayBeOther && name.startsWith(word) && name.length > word.length + 2),
   );
   const meant = near.flatMap((name) => byName.get(name) ?? []);
   if (meant.length < near.length) return [];

@@ -63,6 +63,23 @@ it.each<[Row, string]>([
     'without an https URL',
   ],
   [['', `${CLIENT}  client-cert-auth: true\n  trusted-ca-file:`], 'trusted-ca-file is empty'],
+  [['', `${CLIENT}security:\n${AUTH}`], 'security.client-cert-auth is not'],
+  [['', 'audit:\n  log-path: /a'], 'set audit-log-path'],
+  [['', `${ARCHIVE}archive:\n  age-recipients-file: /keys`], 'set archive-age-recipients-file'],
+  [
+    [`${CERTS} --client-cert-auth --listen-client-urls=https://0.0.0.0:1,http://0.0.0.0:2`],
+    'does not protect http://0.0.0.0:2',
+  ],
+  [
+    [
+      `${CERTS} --client-cert-auth --listen-client-urls=http://0.0.0.0:2 --listen-client-http-urls=https://0.0.0.0:1`,
+    ],
+    'does not protect http://0.0.0.0:2',
+  ],
+  [
+    ['', `${PEER.replace(':2380', ':2380,http://10.0.0.1:1')}${AUTH}`],
+    '--peer-client-cert-auth does not',
+  ],
   [['ETCD_AUDIT_LOG_PAHT=/a'], 'set ETCD_AUDIT_LOG_PATH'],
   [['', 'audit-log-path: /a\naudit-policy-flie: p'], 'set audit-policy-file'],
   [['--audit-log-path=/a ETCD_AUDIT_POLICY_FILE='], 'ETCD_AUDIT_POLICY_FILE is empty'],
@@ -92,6 +109,7 @@ it.each<[Row]>([
   [['', `${CLIENT}${AUTH}${CLIENT}${AUTH}`]],
   [['ETCD_PEER_CA_FILE=ca ETCD_CA_FILE=ca ETCD_CLIENT_CA_FILE=ca', `${CLIENT}${PEER}`]],
   [['ETCD_CLIENT_CERT=c ETCD_CLIENT_CERT_PATH=/c ETCD_CA_CERT_FILE=ca ETCD_ROOT=/opt', CLIENT]],
+  [['ETCD_TRUSTED_CA_KEY=/ca.key', `${CLIENT}host: etcd1\nroot: /srv/etcd`]],
   [['ETCD_ARCHIVE_PORT=tcp://10.0.0.1:80 ETCD_ARCHIVE=etcd.tar.gz ETCD_ROOT_USER=root']],
   [['ETCD_ENCRYPTION_KEY=k ETCD_BACKUP_MAX_AGE=7 ETCD_ARCHIVE_S3_ENCRYPTION=', ARCHIVE]],
   [[`${CERTS} --client-cert-auth --listen-client-urls=https://0.0.0.0:1,http://127.0.0.1:2`]],
