@@ -73,7 +73,7 @@ export function hasHistory(bucket: Bucket, cluster: Cluster, ownChain?: string):
   );
 }
 
-/** Releases up to 0.7.0 wrote no claim, and a bucket's lifecycle rule may delete one. */
+/** A leader of 0.7.0 writes no claim, and a bucket's lifecycle rule may delete one. */
 async function isOwnHistory({ bucket, writer, recent, chain, startMs }: Claim): Promise<boolean> {
   const { head } = await readHead(bucket, formatId(writer.clusterId));
   const end = head ?? (await readPending(bucket, writer)).record;

@@ -114,6 +114,7 @@ export class ClusterDuties {
     const raw = encodeClusterMemberAttrSetRequest({
       memberId,
       memberAttributes: { name, clientUrls: [...clientUrls] },
+      claimsArchive: true,
     });
     node.proposeOwn(PayloadField.clusterMemberAttrSet, raw, (outcome) => {
       if (!this.#isPublishing) return;

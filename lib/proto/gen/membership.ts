@@ -140,12 +140,14 @@ export function encodeClusterVersionSetRequest(m: ClusterVersionSetRequest): Uin
 export interface ClusterMemberAttrSetRequest {
   readonly memberId: bigint;
   readonly memberAttributes: Attributes | undefined;
+  readonly claimsArchive: boolean;
 }
 
 export function createClusterMemberAttrSetRequest(partial: Partial<ClusterMemberAttrSetRequest> = {}): ClusterMemberAttrSetRequest {
   return {
     memberId: partial.memberId ?? 0n,
     memberAttributes: partial.memberAttributes,
+    claimsArchive: partial.claimsArchive ?? false,
   };
 }
 
@@ -153,6 +155,7 @@ export function createClusterMemberAttrSetRequest(partial: Partial<ClusterMember
 export function readClusterMemberAttrSetRequest(r: Reader, end: number): ClusterMemberAttrSetRequest {
   let memberId = 0n;
   let memberAttributes: Attributes | undefined;
+  let claimsArchive = false;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -165,12 +168,16 @@ export function readClusterMemberAttrSetRequest(r: Reader, end: number): Cluster
         r.depth--;
         break;
       }
+      case 16000: {
+        claimsArchive = r.bool();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('ClusterMemberAttrSetRequest: field beyond the end');
-  return { memberId, memberAttributes };
+  return { memberId, memberAttributes, claimsArchive };
 }
 
 export function decodeClusterMemberAttrSetRequest(
@@ -188,6 +195,7 @@ export function sizeClusterMemberAttrSetRequest(m: ClusterMemberAttrSetRequest):
     const inner = sizeAttributes(m.memberAttributes);
     size += 1 + sizeUint32(inner) + inner;
   }
+  if (m.claimsArchive) size += 2 + 1;
   return size;
 }
 
@@ -201,6 +209,11 @@ export function writeClusterMemberAttrSetRequest(m: ClusterMemberAttrSetRequest,
     out[o++] = 18;
     o = writeUint32(sizeAttributes(m.memberAttributes), out, o);
     o = writeAttributes(m.memberAttributes, out, o);
+  }
+  if (m.claimsArchive) {
+    out[o++] = 128;
+    out[o++] = 125;
+    out[o++] = m.claimsArchive ? 1 : 0;
   }
   return o;
 }

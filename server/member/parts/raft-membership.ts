@@ -68,8 +68,9 @@ export function createRaftMembership(
     commandProblem,
     recordConfState: (confState) => membership.saveConfState(confState),
     setClusterVersion: ({ ver }) => setClusterVersion(ver),
-    setMemberAttributes: ({ id, memberId, memberAttributes }) => {
-      noteOrigin(id);
+    setMemberAttributes: ({ id, memberId, memberAttributes, claimsArchive }) => {
+      // A cluster that was founded without claims could not tell its own files from others.
+      noteOrigin(claimsArchive ? id : undefined);
       assert(memberAttributes !== undefined, 'attributes of a member are missing');
       setAttributes(memberId, {
         name: memberAttributes.name,
@@ -77,7 +78,7 @@ export function createRaftMembership(
       });
     },
     applyV2: (request) => {
-      noteOrigin(request.id);
+      noteOrigin(undefined);
       const put = request.method === 'PUT' ? parseV2Put(request.path, request.val) : undefined;
       if (put === undefined) return applyV2Request(v2, request);
       if (put.kind === 'attributes') setAttributes(put.id, put.attributes);

@@ -34,7 +34,11 @@ const payloads: Partial<InternalRaftRequest>[] = [
   { alarm: { action: 1, memberId: 2n, alarm: 1 } },
   { clusterVersionSet: { ver: '3.6.0' } },
   {
-    clusterMemberAttrSet: { memberId: 5n, memberAttributes: { name: 'n', clientUrls: ['u'] } },
+    clusterMemberAttrSet: {
+      memberId: 5n,
+      memberAttributes: { name: 'n', clientUrls: ['u'] },
+      claimsArchive: true,
+    },
   },
   { downgradeInfoSet: { enabled: true, ver: '3.5.0' } },
   { downgradeVersionTest: { ver: '3.7' } },
