@@ -2,9 +2,7 @@
 // access, so all clients of a shared watch must have that user, and the same password.
 
 import type { Caller } from '../../../client/caller.ts';
-import { toCallFailure } from '../../../client/client-error.ts';
 import { reading } from '../../../client/method.ts';
-import { GrpcStatus } from '../../../lib/base/errors.ts';
 import { decodeAccountResponse, encodeAccountRequest } from '../../../lib/proto/gen/tenants.ts';
 
 const ACCOUNT = reading('/etcdtspb.Tenants/Account', encodeAccountRequest, decodeAccountResponse);
@@ -18,20 +16,19 @@ export class Accounts {
     this.#caller = caller;
   }
 
-  /** A text that is equal for tokens whose access ends together. Never rejects. */
+  /**
+   * An ID that is equal for tokens whose access ends together. It is empty if the member does not
+   * confirm the token or, like Go etcd, lacks the call.
+   */
   of(token: string): Promise<string> {
-    const asked =
-      this.#asked.get(token) ?? this.#ask(token).finally(() => this.#asked.delete(token));
+    const asked = this.#asked.get(token) ?? this.#ask(token);
     this.#asked.set(token, asked);
     return asked;
   }
 
   async #ask(token: string): Promise<string> {
-    try {
-      return `account ${(await this.#caller.unary(ACCOUNT, {}, { token })).id}`;
-    } catch (error) {
-      // Go etcd ends no watch, so separate ones would protect nothing.
-      return toCallFailure(error).status === GrpcStatus.unimplemented ? 'any' : `token ${token}`;
-    }
+    const response = await this.#caller.unary(ACCOUNT, {}, { token }).catch(() => undefined);
+    this.#asked.delete(token);
+    return response?.id ?? '';
   }
 }

@@ -110,6 +110,11 @@ class WatchProxyCall implements BidiListener {
     } else for (const each of watchers) each.reportPosition();
   }
 
+  /** A member accepted the token when the stream began. */
+  get isConfirmed(): boolean {
+    return this.#account !== '';
+  }
+
   /** After this status a client logs in, and resumes its watches if it still may. */
   askForLogin(): void {
     // The client's point of resumption may be compacted by now.
@@ -138,8 +143,9 @@ class WatchProxyCall implements BidiListener {
     const range =
       this.#keySpace === undefined ? fromFirstKey(request) : this.#keySpace.range(request);
     const id = watchId === 0n ? this.#freeId() : watchId;
-    const caller = { token: tokenOf(this.#call), account: this.#account };
-    const watcher = new ClientWatcher(this, id, { ...range, ...caller });
+    const token = tokenOf(this.#call);
+    const account = this.#account || `token ${token}`;
+    const watcher = new ClientWatcher(this, id, { ...range, token, account });
     this.#watchers.set(id, watcher);
     if (!this.#isHeld) void this.#groups.place(watcher);
   }
@@ -237,8 +243,9 @@ class ClientWatcher implements PlacedWatcher {
     const { prevKv } = this.#request;
     const wanted = events.filter((event) => this.#wants(event));
     const reached = events.at(-1)?.kv?.modRevision ?? 0;
-    this.#nextRevision = Math.max(this.#nextRevision, reached + 1);
-    this.passedRevision = Math.max(this.passedRevision, reached);
+    if (reached < this.#nextRevision) return;
+    this.#nextRevision = reached + 1;
+    this.passedRevision = reached;
     if (wanted.length === 0) return;
     this.toldRevision = wanted.at(-1)?.kv?.modRevision ?? 0;
     const isAll = wanted.length === events.length;
@@ -255,7 +262,10 @@ class ClientWatcher implements PlacedWatcher {
 
   fail(failure: CallFailure): void {
     const reason = failure instanceof WatchCanceledError ? failure.reason : failure;
-    if (this.#isCreated && isEtcdError(reason) && TOKEN_REFUSALS.has(reason.code)) {
+    const code = isEtcdError(reason) && TOKEN_REFUSALS.has(reason.code) ? reason.code : undefined;
+    // Any change of users outdates a JWT, also while clientv3 resumes, which it then gives up.
+    const isOvertaken = code === 'authOldRevision' && this.#stream.isConfirmed;
+    if (isOvertaken || (this.#isCreated && code !== undefined)) {
       this.#stream.askForLogin();
       return;
     }

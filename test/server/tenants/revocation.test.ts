@@ -2,8 +2,16 @@
 // watch misses an event. Method: access is taken away, and a secret is written at once. A failure
 // is a leak, or a client that loses a watch to which it has the right.
 
+import { once } from 'node:events';
+import { Client, credentials, Metadata, status } from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
+import {
+  createWatchCreateRequest,
+  createWatchRequest,
+  decodeWatchResponse,
+  encodeWatchRequest,
+} from '../../../lib/proto/gen/rpc.ts';
 import { startEtcd } from '../../../server/testing/start.ts';
 import { Proxies, proxyMetric } from '../../support/grpc-proxy.ts';
 import { addTenants, b64, clientAs, rawConnection, sharedEtcd } from './shared-etcd.ts';
@@ -108,6 +116,30 @@ describe.each([
     await expect.poll(() => own).toEqual({ values: ['new'], end: '' });
     await expect.poll(() => foreign).toEqual({ values: [], end: 'etcdserver: permission denied' });
   });
+});
+
+it('the proxy reports no position before the start of a watch', async () => {
+  const { etcd, root, login } = await sharedEtcd();
+  const proxy = await proxyOf(etcd.url);
+  const first = await watching(clientAs('noisy', proxy), '/noisy/a');
+  const metadata = new Metadata();
+  metadata.set('token', await login('noisy'));
+  const client = new Client(proxy, credentials.createInsecure());
+  onTestFinished(() => client.close());
+  const encode = (request) => Buffer.from(encodeWatchRequest(createWatchRequest(request)));
+  const path = '/etcdserverpb.Watch/Watch';
+  const stream = client.makeBidiStreamRequest(path, encode, decodeWatchResponse, metadata);
+  const responses = [];
+  stream.on('data', (response) => responses.push(response));
+  const ended = once(stream, 'error');
+  const key = Buffer.from('/noisy/a');
+  stream.write({ createRequest: createWatchCreateRequest({ key, startRevision: 100 }) });
+  await expect.poll(() => responses).toHaveLength(1);
+  await root.kv.put('/noisy/a', 'early');
+  await expect.poll(() => first.values).toEqual(['early']);
+  await root.auth.userChangePassword('noisy', 'PASSWORD');
+  expect(await ended).toMatchObject([{ code: status.UNAVAILABLE }]);
+  expect(responses).toHaveLength(1);
 });
 
 it('the proxy shares a watch among the clients of one user, and not among users', async () => {
