@@ -1,9 +1,11 @@
 // HTTP access control: the host whitelist against DNS rebinding, CORS, and rejection of client
 // certificates that the JSON gateway would ignore. etcd: server/embed/serve.go accessController.
-import { isOwnOrigin } from './own-origin.ts';
+import { isOwnOrigin, mayBeRebound } from './own-origin.ts';
 import type { HttpOptions, HttpPorts } from './ports.ts';
 import { errorResponse } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
+
+const PROBES = /^\/(?:health|livez|readyz|metrics|version)\b/;
 
 /** Guards the client port. */
 export class AccessControl {
@@ -30,7 +32,7 @@ export class AccessControl {
       return errorResponse(403, 'origin not allowed; list it in --cors');
     }
     if (!request.secure) {
-      if (this.#anyHost) return undefined;
+      if (this.#anyHost && !this.#isReadByPage(request, path)) return undefined;
       const host = hostOf(request.headers['host'] ?? '');
       if (this.#options.hostWhitelist.includes(host)) return undefined;
       const message = 'rejecting HTTP request to prevent DNS rebinding attacks';
@@ -51,6 +53,12 @@ export class AccessControl {
     const origin = request.headers['origin'] ?? '';
     if (origin === '' || this.#anyOrigin || this.#cors.has(origin)) return true;
     return isOwnOrigin(request, this.#options.ownNames);
+  }
+
+  /** The JSON gateway takes only POST, and the probes tell nothing about keys or settings. */
+  #isReadByPage(request: HttpRequest, path: string): boolean {
+    if (this.#anyOrigin || request.method !== 'GET' || PROBES.test(path)) return false;
+    return mayBeRebound(request, this.#options.ownNames);
   }
 
   /** The CORS headers (one shared object per origin), or undefined if the origin is not allowed. */

@@ -1,5 +1,5 @@
-// Recognizes the Origin of a WebSocket library, which names the server that it calls. A web page
-// has the same origin if its site has pointed its own name at the member (DNS rebinding).
+// Tells the member's own address from the name of a site that points at the member (DNS rebinding).
+// A page of that site, like a WebSocket library, names the server that it calls as its origin.
 
 import { isIP } from 'node:net';
 import type { HttpRequest } from './types.ts';
@@ -14,12 +14,25 @@ export function isOwnOrigin(request: HttpRequest, ownNames: readonly string[]): 
   // Parsing drops the default port, which a library may write in only one of the two.
   const called = `${protocol}//${host}`;
   if (!URL.canParse(called) || new URL(called).host !== named) return false;
-  // A browser checks the certificate against the name, and no site can repoint these names.
-  const name = hostname.replace(/^\[|\]$/g, '');
-  if (request.secure || isIP(name) !== 0 || name === 'localhost' || ownNames.includes(name)) {
-    return true;
-  }
+  if (isOwnName(request, hostname, ownNames)) return true;
   // The name may be a Service's or a load balancer's. A page cannot set the agent of a WebSocket.
   const isLibrary = upgrade !== undefined && !agent.startsWith('Mozilla/');
   return isLibrary && !LOOPBACK.test(request.remoteAddress ?? '');
+}
+
+/** A page's GET to its own site has no origin, so only the name in Host gives it away. */
+export function mayBeRebound(request: HttpRequest, ownNames: readonly string[]): boolean {
+  const called = `http://${request.headers['host'] ?? ''}`;
+  if (!LOOPBACK.test(request.remoteAddress ?? '') || !URL.canParse(called)) return false;
+  return !isOwnName(request, new URL(called).hostname, ownNames);
+}
+
+/** With TLS a browser checks the name by the certificate. No site can repoint the others. */
+function isOwnName(
+  { secure }: HttpRequest,
+  hostname: string,
+  ownNames: readonly string[],
+): boolean {
+  const name = hostname.replace(/^\[|\]$/g, '');
+  return secure || isIP(name) !== 0 || name === 'localhost' || ownNames.includes(name);
 }

@@ -345,6 +345,18 @@ describe('access', () => {
     expect(ask('/health', { headers, remoteAddress: from }).status).toBe(code);
   });
 
+  it.each([
+    [421, '/debug/vars', 'site:1', LOCAL],
+    [421, '/%762/keys/a', 'site:1', LOCAL],
+    [200, '/health', 'site:1', LOCAL],
+    [200, '/debug/vars', 'member.example:1', LOCAL],
+    [200, '/debug/vars', 'localhost:1', LOCAL],
+    [200, '/debug/vars', 'service:1', REMOTE],
+  ])('answers %i to a GET of %s at %s from %s', (code, path, host, remoteAddress) => {
+    options = { ...OPEN, cors: [] };
+    expect(ask(path, { headers: { host }, remoteAddress }).status).toBe(code);
+  });
+
   it('refuses unknown host names without TLS', () => {
     options = { ...OPEN, hostWhitelist: ['etcd.test'] };
     expect(ask('/health', { headers: { host: 'etcd.test:2379' } }).status).toBe(200);
