@@ -24,7 +24,7 @@ import { SNAPSHOT_RESTORE_FLAGS } from './restore-flag-specs.ts';
 import { placeFields, readRestoreFlags } from './restore-flags.ts';
 import { restoreMade, restoreSnapshot } from './snapshot-restore.ts';
 import { snapshotStatus } from './snapshot-status.ts';
-import { isDataDir, saveStore } from './stopped-member.ts';
+import { dataDirOf, saveStore } from './stopped-member.ts';
 
 const WAL_DIR: FlagSpec = {
   name: 'wal-dir',
@@ -191,7 +191,8 @@ async function restore(invocation: Invocation): Promise<void> {
     throw badArgs('snapshot restore requires exactly one argument');
   }
   // etcd's own command, which takes a file, keeps the revisions by default.
-  const { places, plan } = readRestoreFlags(flags, isDataDir(snapshotPath) ? 'auto' : undefined);
+  const defaultBump = dataDirOf(snapshotPath) === undefined ? undefined : 'auto';
+  const { places, plan } = readRestoreFlags(flags, defaultBump);
   const fields = { path: snapshotPath, ...placeFields(places) };
   logLine('info', 'restoring snapshot', fields);
   const skipHashCheck = flags.bool('skip-hash-check');

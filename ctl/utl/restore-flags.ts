@@ -17,7 +17,7 @@ export interface RestoreTarget {
   readonly walDir: string;
   /**
    * Raises the revision so that none is reused, and marks earlier ones as compacted. Undefined
-   * leaves the database as it is, with the mark of a salvage if it has one.
+   * is `auto` for a salvaged file, and 0 for any other.
    */
   readonly revisionBump: RevisionBump | undefined;
   /** Gets the role root and this password, if the data requires authentication. */

@@ -1,6 +1,6 @@
 // The flag --bump-revision, and the mark with which a database asks for a revision from the clock.
 
-import { equalBytes } from '../../lib/base/bytes.ts';
+import { concatBytes, EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
 import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';
@@ -8,10 +8,12 @@ import { BboltReader, type Pair } from '../../server/storage/bbolt/bbolt-reader.
 import { writeBboltFile } from '../../server/storage/bbolt/bbolt-writer.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { ROWS_PER_BATCH } from './limits.ts';
-import { META_BUCKET } from './revision-record.ts';
+import { META_BUCKET, MetaKey, metaValue } from './revision-record.ts';
 
 /** A number is added to the revision. `auto` also leaves the mark of lib/base/revision-raise.ts. */
 export type RevisionBump = number | 'auto';
+
+export type MetaChange = readonly [key: Uint8Array, value: Uint8Array | undefined];
 
 /** Undefined without the flag. Throws ExitError. */
 export function readRevisionBump(flags: FlagSet): RevisionBump | undefined {
@@ -23,11 +25,25 @@ export function readRevisionBump(flags: FlagSet): RevisionBump | undefined {
   throw badArgs(`--bump-revision takes a number or auto, got ${JSON.stringify(text)}`);
 }
 
-/** The records of the bucket "meta", in order, with or without the mark. */
-export function withRaiseMark(meta: Iterable<Pair>, isMarked: boolean): Pair[] {
-  const pairs = [...meta].filter(([key]) => !equalBytes(key, RAISE_MARK_KEY));
-  if (isMarked) pairs.push([RAISE_MARK_KEY, Uint8Array.of(1)]);
-  return pairs.sort((a, b) => Buffer.compare(a[0], b[0]));
+/** Only for the salvaged file itself: a cluster that skipped the raise passes the mark on. */
+export function isSalvaged(reader: BboltReader): boolean {
+  const mark = metaValue(reader.pairs(META_BUCKET), RAISE_MARK_KEY);
+  return mark !== undefined && equalBytes(mark, salvageMark(reader));
+}
+
+/** The file's position in the log, which every restore changes. */
+function salvageMark(reader: BboltReader): Uint8Array {
+  const keys = [MetaKey.consistentIndex, MetaKey.term];
+  return concatBytes(keys.map((key) => metaValue(reader.pairs(META_BUCKET), key) ?? EMPTY_BYTES));
+}
+
+/** The records of the bucket "meta", in order, with new values. Undefined deletes a key. */
+export function changedMeta(reader: BboltReader, changes: readonly MetaChange[]): Pair[] {
+  const kept = [...reader.pairs(META_BUCKET)].filter(
+    ([key]) => !changes.some(([changed]) => equalBytes(key, changed)),
+  );
+  const added = changes.flatMap(([key, value]): Pair[] => (value ? [[key, value]] : []));
+  return [...kept, ...added].sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
 /** Copies a database, and adds the mark. */
@@ -37,7 +53,10 @@ export async function copyWithRaiseMark(source: string, target: string): Promise
     const reader = new BboltReader(file);
     const others = reader.bucketNames().filter((name) => !equalBytes(name, META_BUCKET));
     const buckets = [
-      { name: META_BUCKET, batches: [withRaiseMark(reader.pairs(META_BUCKET), true)] },
+      {
+        name: META_BUCKET,
+        batches: [changedMeta(reader, [[RAISE_MARK_KEY, salvageMark(reader)]])],
+      },
       ...others.map((name) => ({ name, batches: reader.batches(name, ROWS_PER_BATCH) })),
     ];
     await writeBboltFile(

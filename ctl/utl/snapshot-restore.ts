@@ -3,10 +3,12 @@
 // directory appears atomically. etcd: etcdutl/snapshot/v3_snapshot.go.
 
 import { equalBytes, uint64Bytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
-import { RAISE_MARK_KEY, restoreBump } from '../../lib/base/revision-raise.ts';
+import { RESTORE_BUMP } from '../../lib/base/limits.ts';
+import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { type BootstrapLog, bootstrapLog } from '../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../server/cluster/member.ts';
+import { SOURCE_MEMBERS_KEY } from '../../server/cluster/source-members.ts';
 import { v2StoreJson } from '../../server/cluster/v2-store.ts';
 import type { BboltReader, Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { type BucketSource, writeBboltFile } from '../../server/storage/bbolt/bbolt-writer.ts';
@@ -22,7 +24,7 @@ import type { RestoreTarget } from './restore-flags.ts';
 import { prepareRestore, type RestorePlaces } from './restore-places.ts';
 import type { RestorePlan } from './restore-plan.ts';
 import { USERS_BUCKET, usersWith } from './restored-admin.ts';
-import { type RevisionBump, withRaiseMark } from './revision-bump.ts';
+import { changedMeta, isSalvaged, type MetaChange, type RevisionBump } from './revision-bump.ts';
 import {
   KEY_BUCKET,
   META_BUCKET,
@@ -151,19 +153,19 @@ function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource
     if (!names.some((name) => equalBytes(name, needed))) names.push(needed);
   }
   names.sort((a, b) => Buffer.compare(a, b));
+  const bump = rewrite.options.revisionBump ?? (isSalvaged(reader) ? 'auto' : 0);
   // "key" sorts before "meta", so the last revision is known when "meta" is written.
   let lastRevision = 0;
   const onRevision = (revision: number): void => {
     lastRevision = revision;
   };
-  const bump = rewrite.options.revisionBump ?? 0;
   for (const name of names) {
     if (equalBytes(name, MEMBERS_BUCKET)) {
       yield { name, batches: [membersPairs(rewrite.plan)] };
     } else if (equalBytes(name, REMOVED_BUCKET)) {
       yield { name, batches: [removedPairs(rewrite.plan)] };
     } else if (equalBytes(name, META_BUCKET)) {
-      yield { name, batches: metaBatches(reader, rewrite, () => lastRevision) };
+      yield { name, batches: metaBatches(reader, rewrite, () => bumpMarks(bump, lastRevision)) };
     } else if (equalBytes(name, USERS_BUCKET) && rewrite.options.admin !== undefined) {
       yield { name, batches: usersWith(reader, rewrite.options.admin) };
     } else if (equalBytes(name, KEY_BUCKET) && bump !== 0) {
@@ -187,7 +189,7 @@ function removedPairs({ continued }: RestorePlan): readonly Pair[] {
     .sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
-/** All records, followed by an empty record at the bumped revision. */
+/** All records, followed by an empty one if the bump is a number. Reports the source's revision. */
 function* bumpedBatches(
   reader: BboltReader,
   bump: RevisionBump,
@@ -203,31 +205,35 @@ function* bumpedBatches(
     const mark = metaValue(reader.pairs(META_BUCKET), key);
     if (mark !== undefined) last = Math.max(last, mainRevision(mark));
   }
-  const revision = last + (bump === 'auto' ? restoreBump(last) : bump);
-  onRevision(revision);
-  yield [[revisionKey(revision), new Uint8Array()]];
+  onRevision(last);
+  if (bump !== 'auto') yield [[revisionKey(last + bump), new Uint8Array()]];
+}
+
+function bumpMarks(bump: RevisionBump, last: number): MetaChange[] {
+  if (bump === 0) return [[RAISE_MARK_KEY, undefined]];
+  const isAuto = bump === 'auto';
+  const bumped = revisionKey(last + (isAuto ? RESTORE_BUMP : bump));
+  const marks: MetaChange[] = [
+    [MetaKey.scheduledCompact, bumped],
+    [RAISE_MARK_KEY, isAuto ? revisionKey(last) : undefined],
+  ];
+  // A finished compaction sets the revision without a record or a job, so the raise can replace it.
+  return isAuto ? [...marks, [MetaKey.finishedCompact, bumped]] : marks;
 }
 
 function* metaBatches(
   reader: BboltReader,
-  { log, options }: Rewrite,
-  lastRevision: () => number,
+  { plan, log }: Rewrite,
+  marks: () => readonly MetaChange[],
 ): Generator<readonly Pair[]> {
-  const changed = new Map<string, Uint8Array>([
-    [utf8Text(MetaKey.consistentIndex), uint64Bytes(BigInt(log.hardState.commit))],
-    [utf8Text(MetaKey.term), uint64Bytes(BigInt(log.hardState.term))],
+  const source = [...reader.pairs(MEMBERS_BUCKET)].map(([, json]) => utf8Text(json));
+  const isLeftAlone = plan.members.length === 1 && source.length > 1;
+  yield changedMeta(reader, [
+    [MetaKey.consistentIndex, uint64Bytes(BigInt(log.hardState.commit))],
+    [MetaKey.term, uint64Bytes(BigInt(log.hardState.term))],
+    [SOURCE_MEMBERS_KEY, isLeftAlone ? utf8Bytes(`[${source.join()}]`) : undefined],
+    ...marks(),
   ]);
-  const { revisionBump } = options;
-  if ((revisionBump ?? 0) !== 0) {
-    changed.set(utf8Text(MetaKey.scheduledCompact), revisionKey(lastRevision()));
-  }
-  const kept = [...reader.pairs(META_BUCKET)].filter(([key]) => !changed.has(utf8Text(key)));
-  const added = [...changed].map(([key, value]): Pair => [utf8Bytes(key), value]);
-  const wasMarked = metaValue(kept, RAISE_MARK_KEY) !== undefined;
-  yield withRaiseMark(
-    [...kept, ...added],
-    revisionBump === undefined ? wasMarked : revisionBump === 'auto',
-  );
 }
 
 /** Writes the initial Raft snapshot. Members up to 3.7 do not start without it. */

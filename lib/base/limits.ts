@@ -109,6 +109,3 @@ export const REVISIONS_PER_MS = 100;
 
 /** When that count began. It stays within the 14 digits that Lua prints exactly until 2055. */
 export const CLOCK_EPOCH_MS = 1_700_000_000_000;
-
-/** The count has been above this since 2024, and no cluster gets here by writing. */
-export const CLOCK_REVISION_MIN = 1_000_000_000_000;

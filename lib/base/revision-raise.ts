@@ -4,17 +4,23 @@
 // mark, and the members agree on the revision through their log before they serve. See ADR 29.
 
 import { utf8Bytes } from './bytes.ts';
-import { CLOCK_EPOCH_MS, CLOCK_REVISION_MIN, RESTORE_BUMP, REVISIONS_PER_MS } from './limits.ts';
+import { CLOCK_EPOCH_MS, RESTORE_BUMP, REVISIONS_PER_MS } from './limits.ts';
+import { mainOf, REVISION_KEY_BYTES } from './revision-key.ts';
 
-/** This key of the bucket "meta" exists until the revision is raised. Go etcd ignores it. */
+/**
+ * This key of the bucket "meta" exists until the revision is raised. Go etcd ignores it. A restore
+ * gives it the source's revision, as a revision key.
+ */
 export const RAISE_MARK_KEY: Uint8Array = utf8Bytes('raiseRevision');
 
 /**
- * What the restore itself adds, which is all that Go etcd gets. A revision that came from the clock
- * must not overtake it.
+ * The revision that a raise must exceed. The billion that the restore added for Go etcd does not
+ * count until something is written, or each restore of a restored cluster would outrun the clock.
  */
-export function restoreBump(revision: number): number {
-  return revision < CLOCK_REVISION_MIN ? RESTORE_BUMP : 1;
+export function usedRevision(mark: Uint8Array, revision: number): number {
+  const isUnwritten =
+    mark.length === REVISION_KEY_BYTES && mainOf(mark) + RESTORE_BUMP === revision;
+  return isUnwritten ? mainOf(mark) : revision;
 }
 
 /** Above `revision`, and higher at every later time. */

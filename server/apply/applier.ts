@@ -7,7 +7,7 @@
 
 import { broken } from '../../lib/base/assert.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
-import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
+import { RAISE_MARK_KEY, usedRevision } from '../../lib/base/revision-raise.ts';
 import type { Request } from '../../lib/proto/gen/etcdserver.ts';
 import type {
   ClusterVersionSetRequest,
@@ -364,8 +364,9 @@ export class Applier {
   /** Only a restore leaves the mark, so the entry has an effect once. */
   #raise(revision: number): void {
     const { store, onCompaction } = this.#deps;
-    if (store.backend.get('meta', RAISE_MARK_KEY) === undefined) return;
-    if (!Number.isSafeInteger(revision) || revision <= store.revision) return;
+    const mark = store.backend.get('meta', RAISE_MARK_KEY);
+    if (mark === undefined || !Number.isSafeInteger(revision)) return;
+    if (revision <= usedRevision(mark, store.revision)) return;
     store.backend.delete('meta', RAISE_MARK_KEY);
     onCompaction(store.raiseTo(revision));
   }

@@ -120,6 +120,17 @@ export function changesOnlyKeys(data: Uint8Array): boolean {
   return HOT_TAGS.has(data[0] ?? 0);
 }
 
+/** Whether the data of a normal entry has this payload. */
+export function hasPayload(data: Uint8Array, field: number): boolean {
+  const reader = new Reader(data, 0, data.length);
+  while (reader.pos < data.length) {
+    const tag = reader.tag();
+    if (tag >>> 3 === field) return true;
+    reader.skip(tag);
+  }
+  return false;
+}
+
 /** An empty auth_status field. */
 const AUTH_STATUS: Uint8Array = Uint8Array.of(0xaa, 0x3f, 0);
 

@@ -7,7 +7,6 @@ import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../lib/base/version.ts';
 import { readStatus } from '../cluster/member-status.ts';
 import { fetchHashKv } from '../cluster/transport/cluster-queries.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
-import { hasFeature, senderOf } from '../cluster/transport/peer-headers.ts';
 import { membersAt, statusAt } from '../cluster/transport/repair-survey.ts';
 import { createRepairTicket } from '../cluster/transport/repair-ticket.ts';
 import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';
@@ -25,6 +24,7 @@ import { leaderLinks } from './peers/leader-links.ts';
 import { openPeerListeners } from './peers/peer-listeners.ts';
 import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
 import { QuotaSupport } from './peers/quota-support.ts';
+import { RaiseSupport } from './peers/raise-support.ts';
 import { areWritesStuck } from './peers/write-quorum.ts';
 import { clientOptions, openClientListeners, probeDuring } from './services/client-listeners.ts';
 import { openAudit } from './services/open-audit.ts';
@@ -108,10 +108,9 @@ function connect(
   });
   const network = createPeerNetwork(member, ports, logging);
   const { transport, peerClient } = network;
-  let hasPeerWithoutRaise = false;
+  const raise = new RaiseSupport(member);
   network.server.prependListener('request', ({ headers }) => {
-    hasPeerWithoutRaise ||=
-      !hasFeature(headers, 'raise') && senderOf(headers, clusterId) !== undefined;
+    raise.onRequest(headers);
     support.onRequest(headers);
     notePriority(member, headers);
   });
@@ -122,7 +121,7 @@ function connect(
     ...leaderLinks(member, network),
     urls: sockets.urls,
     send: (all) => {
-      const messages = support.filter(all);
+      const messages = raise.filter(support.filter(all));
       transport.send(reaches === undefined ? messages : messages.filter(({ to }) => reaches(to)));
     },
     flush: () => sockets.flush(),
@@ -134,7 +133,7 @@ function connect(
     onRestored: network.onRestored,
     activeSinceMs: (id) => transport.activeSince(id),
     activePeers: () => transport.activePeers(),
-    hasPeerWithoutRaise: () => hasPeerWithoutRaise,
+    raiseVerdict: () => raise.verdict(),
     askHash: ({ peerUrls }, revision) =>
       fetchHashKv(
         peerClient,

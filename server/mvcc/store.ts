@@ -308,11 +308,18 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   /**
-   * Skips to `revision`, and compacts everything before it. As with etcd's --bump-revision, a record
-   * of the empty key holds the place.
+   * Skips to `revision`, and compacts everything before it. As with etcd's --bump-revision, a
+   * record of the empty key holds the place. It must be above all records, but may be below a
+   * revision that only the compaction marks of a restore have set.
    */
   raiseTo(revision: number): CompactionJob {
-    assert(this.#ready && revision > this.#revision, 'a restored store is raised, never lowered');
+    assert(this.#ready, 'the store is restored before it is raised');
+    if (revision <= this.#compactRevision) {
+      assert(this.#compactions.length === 0, 'no compaction runs above the raised revision');
+      this.#compactRevision = -1;
+      this.#backend.delete('meta', SCHEDULED_COMPACT_KEY);
+      this.#backend.delete('meta', FINISHED_COMPACT_KEY);
+    }
     this.#txn.begin(revision);
     this.#txn.put(EMPTY_BYTES, EMPTY_BYTES, 0n);
     this.#txn.end();

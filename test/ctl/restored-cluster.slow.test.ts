@@ -76,6 +76,15 @@ async function restore(command: readonly string[], members = cluster.members): P
   }
 }
 
+async function restoredFromGo(members: readonly TestMember[]): Promise<void> {
+  await TestCluster.run({ size: 1, kind: 'etcd' }, async (source) => {
+    await source.anyClient().kv.put('kept', 'yes');
+    await source.member('a').stop();
+    const { dataDir } = source.member('a');
+    await restore(['snapshot', 'restore', dataDir, '--skip-hash-check'], members);
+  });
+}
+
 /** Returns the last revision that the cluster has used. */
 async function expectAbove(seenRevision: number): Promise<number> {
   const { kv } = cluster.anyClient();
@@ -91,6 +100,7 @@ describe('revisions', () => {
   it.each([
     ['an archive', 'restore --archive=archive --to-revision=2'],
     ['a directory', 'snapshot restore stopped'],
+    ['the database of a directory', 'snapshot restore stopped/member/snap/db'],
     ['a salvage', 'snapshot restore salvaged.db'],
     ['a snapshot', 'snapshot restore saved.db --bump-revision=auto --mark-compacted'],
   ])('are new after each restore of %s', async (_, command) => {
@@ -154,16 +164,51 @@ describe('revisions', () => {
   it('are raised only by the restore if a member runs Go etcd', async () => {
     const go = await cluster.create({ name: 'go', kind: 'etcd' });
     const members = [cluster.member('a'), go];
-    await TestCluster.run({ size: 1, kind: 'etcd' }, async (source) => {
-      await source.anyClient().kv.put('kept', 'yes');
-      await source.member('a').stop();
-      await restore(
-        ['snapshot', 'restore', source.member('a').dataDir, '--skip-hash-check'],
-        members,
-      );
-    });
+    await restoredFromGo(members);
     await cluster.foundWith(members);
     expect(await expectAbove(2)).toBe(1_000_000_003);
+
+    // The raise was skipped, so this backup has the mark.
+    await must(ctl, `--endpoints=${cluster.member('a').url}`, 'snapshot', 'save', at('later.db'));
+    await go.kill();
+    const alone = [cluster.member('a')];
+    await restore(['snapshot', 'restore', 'later.db'], alone);
+    await cluster.foundWith(alone);
+    expect(await cluster.compareHashes()).toBe(1_000_000_003);
+  });
+
+  it('are a billion higher on Go etcd, also if the source was restored or salvaged', async () => {
+    const source = await cluster.create({ name: 'x', args: ['--cluster-version-max=3.5'] });
+    await restoredFromGo([source]);
+    await cluster.foundWith([source]);
+    const revision = await expectAbove(2);
+    await source.stop();
+    await must(utl, 'snapshot', 'salvage', 'of-clock.db', `--data-dir=${source.dataDir}`);
+    const go = await cluster.create({ name: 'go', kind: 'etcd' });
+    for (const path of [source.dataDir, 'of-clock.db']) {
+      await restore(['snapshot', 'restore', path], [go]);
+      await cluster.foundWith([go]);
+      expect(await expectAbove(revision)).toBe(revision + 1_000_000_001);
+    }
+  });
+
+  it('reach a late member of Go etcd in a snapshot, although the log has the raise', async () => {
+    const go = await cluster.create({ name: 'go', kind: 'etcd' });
+    const args = ['--cluster-version-max=3.5'];
+    const env = { GOFAIL_FAILPOINTS: 'ownSnapshotBeforeSave=sleep("600s")' };
+    const ours = [
+      await cluster.create({ name: 'x', args, env }),
+      await cluster.create({ name: 'y', args, env }),
+    ];
+    await restoredFromGo([...ours, go]);
+    const start = async (member: TestMember): Promise<unknown> =>
+      (await member.launch(listOf([...ours, go]), 'new')).ready();
+    await Promise.all(ours.map(start));
+    for (const member of ours) await member.kill();
+    // The quorum needs Go etcd now.
+    await Promise.all([go, cluster.member('x')].map(start));
+    expect(await expectAbove(2)).toBeGreaterThan(1_000_000_000_000);
+    expect(go.log).not.toContain('panic');
   });
 });
 
@@ -217,5 +262,32 @@ describe('a member that was restored alone', () => {
     expect((await process.exited).code).toBe(1);
     expect(process.log).toMatch(WAYS_OUT);
     expect(readdirSync(join(second.dataDir, 'member')).sort()).toEqual(['snap', 'wal']);
+  });
+
+  it('does not serve beside a node that joined later, but beside what is left of the source', async () => {
+    const [first, last] = [cluster.member('a'), cluster.member('c')];
+    const restoreThree = async (member: TestMember): Promise<void> => {
+      await member.kill();
+      member.wipe();
+      await must(utl, 'snapshot', 'restore', 'three.db', `--data-dir=${member.dataDir}`);
+    };
+    const source = cluster.members;
+    await cluster.foundWith(source);
+    await must(ctl, `--endpoints=${first.url}`, 'snapshot', 'save', at('three.db'));
+    await cluster.member('b').kill();
+    await restoreThree(first);
+    await (await first.launch(listOf([first]), 'new')).ready();
+
+    await restoreThree(first);
+    await restoreThree(last);
+    await (await last.launch(listOf(source), 'existing')).ready();
+    const process = await first.launch(listOf([first]), 'new');
+    expect((await process.exited).code).toBe(1);
+    expect(process.log).toMatch(/other members of the backup \(c\) .* restore again on every/);
+
+    const trial = await cluster.create({ name: 'trial' });
+    await must(utl, 'snapshot', 'restore', 'three.db', `--data-dir=${trial.dataDir}`);
+    await (await trial.launch(listOf([trial]), 'new')).ready();
+    expect(trial.log).not.toContain(cluster.member('b').peerUrl);
   });
 });

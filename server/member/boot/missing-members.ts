@@ -3,7 +3,13 @@
 // healthy clusters. Kubespray, OpenShift and the operator restore one member and name only that.
 
 import type { Logger } from '../../../lib/base/logger.ts';
-import { ClusterQuestionError, fetchMembers } from '../../cluster/transport/cluster-queries.ts';
+import type { Member } from '../../cluster/member.ts';
+import { placeInSource, SOURCE_MEMBERS_KEY } from '../../cluster/source-members.ts';
+import {
+  type Asker,
+  ClusterQuestionError,
+  fetchMembers,
+} from '../../cluster/transport/cluster-queries.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { urlTexts } from '../../config/endpoint-url.ts';
 import { StartError } from '../../host/start-error.ts';
@@ -36,34 +42,58 @@ export async function refuseMissingMembers(
 
 /**
  * With --initial-cluster-state=existing the list may be outdated: kubeadm leaves it on every node
- * that has joined, and any one of those may be restored alone. So only a running member counts. Of
- * two that start at once, one sees the other, because they ask when they listen. Throws StartError.
+ * that has joined, and any one of those may be restored alone. So only a running member counts. Its
+ * lists also lack the nodes that joined later, which the source knows. Of two that start at once,
+ * one sees the other, because they ask when they listen. Throws StartError.
  */
 export async function refuseSecondCluster(
-  { config, storage, membership }: Parts<'config' | 'storage' | 'membership'>,
+  { config, storage, store, membership }: Parts<'config' | 'storage' | 'store' | 'membership'>,
   logger: Logger,
 ): Promise<void> {
   if (!isUnstartedRestore(storage.snapshotIndex, storage.hardState)) return;
   if (config.forceNewCluster || membership.members().length !== 1) return;
   const own = urlTexts(config.initialAdvertisePeerUrls);
-  const others = config.initialCluster.filter(
-    ({ name, peerUrls }) =>
-      name !== config.name && !peerUrls.some(({ text }) => own.includes(text)),
-  );
-  if (others.length === 0) return;
+  const listed = config.initialCluster
+    .map(({ name, peerUrls }) => ({ name, peerUrls: urlTexts(peerUrls) }))
+    .filter(
+      ({ name, peerUrls }) => name !== config.name && !peerUrls.some((url) => own.includes(url)),
+    );
+  const source = placeInSource(store.backend.get('meta', SOURCE_MEMBERS_KEY), own);
+  if (listed.length === 0 && source === undefined) return;
   const asker = createAsker(config, logger);
-  const asked = others.map(({ name, peerUrls }) =>
-    fetchMembers(asker, urlTexts(peerUrls), FOUNDING_QUESTION_MS).then(
-      () => [name],
+  const [running, apart] = await Promise.all([
+    answering(asker, listed),
+    // What is left of the source itself still lists this machine. It is no second restore.
+    answering(asker, source?.others ?? [], source?.id),
+  ]).finally(() => asker.connector.close());
+  if (running.length > 0) {
+    throw refusal(`the initial cluster has running members (${running.join(', ')})`, 1);
+  }
+  if (apart.length === 0) return;
+  throw new StartError(
+    `other members of the backup (${apart.join(', ')}) already run without this one, and the data ` +
+      'directory was restored as a cluster of 1, which would run apart from them; either restore ' +
+      'again on every machine with --name, --initial-cluster and --initial-advertise-peer-urls, or ' +
+      'empty this directory and join them with etcdctl member add, or stop them',
+  );
+}
+
+/** The names of the peers that run, unless their cluster has the member `exceptWithId`. */
+async function answering(
+  asker: Asker,
+  peers: readonly Pick<Member, 'name' | 'peerUrls'>[],
+  exceptWithId?: bigint,
+): Promise<string[]> {
+  const asked = peers.map(({ name, peerUrls }) =>
+    fetchMembers(asker, peerUrls, FOUNDING_QUESTION_MS).then(
+      ({ members }) => (members.some(({ id }) => id === exceptWithId) ? [] : [name]),
       (error: unknown) => {
         if (error instanceof ClusterQuestionError) return [];
         throw error;
       },
     ),
   );
-  const running = (await Promise.all(asked).finally(() => asker.connector.close())).flat();
-  if (running.length === 0) return;
-  throw refusal(`the initial cluster has running members (${running.join(', ')})`, 1);
+  return (await Promise.all(asked)).flat();
 }
 
 /** A restore writes a snapshot in term 1, and the first election begins term 2. */

@@ -72,8 +72,7 @@ export interface MemberLinks extends NetworkHooks {
   /** Closes or reopens all Raft connections. Peers take a suspended member for down. */
   setSuspended(isSuspended: boolean): void;
   activePeers(): number;
-  /** Whether a member that cannot apply a raise of the revision has connected. */
-  readonly hasPeerWithoutRaise?: () => boolean;
+  readonly raiseVerdict?: () => RaiseVerdict;
   askHash(peer: Member, revision: number): Promise<PeerHashKv>;
   openPeers(): Promise<void>;
   /** Probes are answered from then on, and calls wait for `serve`. */
@@ -81,3 +80,6 @@ export interface MemberLinks extends NetworkHooks {
   /** Starts what needs a quorum, and lets the calls in. */
   serve(): Promise<void>;
 }
+
+/** A raise of the revision waits for a quorum that can apply it, unless a member cannot. */
+export type RaiseVerdict = 'propose' | 'wait' | 'skip';
