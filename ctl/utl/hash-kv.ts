@@ -64,7 +64,8 @@ function survey(
     if (revision === 0 || lastRevision <= revision) ownerOf(value);
     if (lastRevision <= compactRevision) oldCount++;
   }
-  return { lastRevision, oldCount };
+  // etcd: the revision is never below the compaction, which may have no record.
+  return { lastRevision: Math.max(lastRevision, compactRevision), oldCount };
 }
 
 /**
