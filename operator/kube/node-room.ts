@@ -69,11 +69,17 @@ function requestsOf(pod: unknown): Amounts {
     ...listAt(status, 'containerStatuses'),
     ...listAt(status, 'initContainerStatuses'),
   ];
-  // During a resize in place, the larger of the old and the new size counts.
+  const isInfeasible = listAt(status, 'conditions').some(
+    ({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible',
+  );
+  // During a resize in place the larger size counts, unless the kubelet has refused the new one.
+  const resized = (wanted: unknown, state: unknown): Amounts => {
+    const held = max(ownRequests(state), amountsOf(recordAt(state, 'allocatedResources')));
+    return isInfeasible && held.size > 0 ? held : max(ownRequests(wanted), held);
+  };
   const sizeOf = (container: Json): Amounts => {
     const state = states.find(({ name }) => name === container['name']);
-    const allocated = amountsOf(recordAt(state, 'allocatedResources'));
-    return max(ownRequests(container), ownRequests(state), allocated);
+    return resized(container, state);
   };
   let sidecars = sum();
   let peak = sum();
@@ -85,7 +91,7 @@ function requestsOf(pod: unknown): Amounts {
   }
   const steady = sum(sidecars, ...listAt(spec, 'containers').map(sizeOf));
   // Requests of the whole Pod replace those of its containers, and are never smaller.
-  const whole = max(peak, steady, ownRequests(spec), ownRequests(status));
+  const whole = max(peak, steady, resized(spec, status));
   return sum(whole, amountsOf(recordAt(spec, 'overhead')), amountsOf({ pods: 1 }));
 }
 

@@ -10,6 +10,9 @@ export const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 
 const CORDON: PassedOn = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
+/** What the tolerations Lt and Gt can compare. */
+const INTEGER = /^(?:0|-?[1-9]\d*)$/;
+
 /** How a node keeps new Pods out. Autoscalers drain by taint in place of a cordon. */
 export type Closure = 'cordoned' | 'tainted';
 
@@ -88,6 +91,13 @@ function tolerates({ key, effect, operator, value = '' }: PassedOn, taint: Passe
   return (
     (!key || key === taint['key']) &&
     (!effect || effect === taint['effect']) &&
-    (operator === 'Exists' || value === (taint['value'] ?? ''))
+    toleratesValue(operator, String(value), String(taint['value'] ?? ''))
   );
+}
+
+function toleratesValue(operator: unknown, tolerated: string, ofTaint: string): boolean {
+  if (operator !== 'Lt' && operator !== 'Gt') return operator === 'Exists' || tolerated === ofTaint;
+  if (!INTEGER.test(tolerated) || !INTEGER.test(ofTaint)) return false;
+  const excess = BigInt(ofTaint) - BigInt(tolerated);
+  return operator === 'Lt' ? excess < 0n : excess > 0n;
 }

@@ -78,6 +78,18 @@ it.each([
   expect(await setUp(listPods).withRoom()).toEqual([]);
 });
 
+it.each([
+  ['Infeasible', ['spare']],
+  ['Deferred', []],
+])('beside a Pod whose growth is %s, finds room on %j', async (reason, nodes) => {
+  const spec = { containers: [{ name: 'app', ...cpu('8') }] };
+  const status = {
+    conditions: [{ type: 'PodResizePending', status: 'True', reason }],
+    containerStatuses: [{ name: 'app', ...cpu('100m') }],
+  };
+  expect(await setUp(() => ({ items: [{ spec, status }] })).withRoom()).toEqual(nodes);
+});
+
 it('reads no Pods unless the scheduler counts full nodes', async () => {
   const { asked, withRoom } = setUp(() => ({}), undefined, '0/5 nodes are available.');
   expect([await withRoom(), asked]).toEqual([[], []]);

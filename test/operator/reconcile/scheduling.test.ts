@@ -50,3 +50,18 @@ it.each([
   const spec = { affinity: { nodeAffinity: { [REQUIRED]: { nodeSelectorTerms } } } };
   expect(admits('a', node, { spec })).toBe(isAdmitted);
 });
+
+it.each([
+  ['950', 'Gt', '900', true],
+  ['900', 'Gt', '900', false],
+  ['1000', 'Lt', '900', false],
+  ['-1', 'Lt', '0', true],
+  ['900', 'Lt', '900', false],
+  ['', 'Lt', '900', false],
+  ['0950', 'Gt', '900', false],
+  ['900', 'Equal', '900', true],
+])('a taint of "%s" is tolerated by %s %s: %s', (ofTaint, operator, value, isAdmitted) => {
+  const node = { isReady: true, taints: [{ key: 'sla', value: ofTaint, effect: 'NoSchedule' }] };
+  const spec = { tolerations: [{ key: 'sla', operator, value }] };
+  expect(admits('a', node, { spec })).toBe(isAdmitted);
+});
