@@ -10,4 +10,7 @@ spec:
   clusterName: main
   permissions:
     - prefix: /team-a/
+    # Since Kubernetes 1.34, the API server watches this key, which is outside its prefix.
+    - key: compact_rev_key
+      access: read
   whenDeleted: Delete
