@@ -48,6 +48,11 @@ export const USER_POLL_MS = 300_000;
 
 /** The same for a user with limits or quotas, whose usage people watch in its status. */
 export const LIMITED_USER_POLL_MS = 60_000;
+/**
+ * The longest time between two rounds for a cluster's users. Each reads the password Secrets, so
+ * this plus USER_SECRET_AGE_MS is how long a new password waits: less than a minute.
+ */
+export const USER_ROUND_MS = 30_000;
 /** The delay before the round that verifies a change. */
 export const USER_RETRY_MS = 1_000;
 /**

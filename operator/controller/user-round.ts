@@ -16,11 +16,13 @@ import { hasTenancy } from '../reconcile/users/tenancy.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   KUBE_ACTION_DEADLINE_MS,
+  KUBE_READ_DEADLINE_MS,
   LIMITED_USER_POLL_MS,
   MEMBERSHIP_CHANGE_DEADLINE_MS,
   STATUS_WRITE_DEADLINE_MS,
   USER_POLL_MS,
   USER_RETRY_MS,
+  USER_ROUND_MS,
   USER_WAIT_MS,
 } from './limits.ts';
 import type { ControllerClock, KubePort, MemberPort } from './ports.ts';
@@ -55,10 +57,10 @@ export interface UserRoundPorts {
   readonly looked: Map<string, Look>;
 }
 
-/** Includes the state of TLS, because Secrets follow each step of a CA rotation, and the scheme. */
 export interface Look {
   readonly atMs: number;
-  readonly tls: string;
+  /** See `stateOf`. */
+  readonly state: string;
 }
 
 interface Work {
@@ -80,7 +82,7 @@ export async function runUserRound(
   const endpoints = objects === undefined ? [] : endpointsOf(objects);
   let acts = 0;
   const authenticated = findCondition(seen.cluster?.status?.conditions, 'Authenticated');
-  let waitMs = authenticated?.status === 'Unknown' ? USER_WAIT_MS : USER_POLL_MS;
+  let waitMs = authenticated?.status === 'Unknown' ? USER_WAIT_MS : USER_ROUND_MS;
   let failure: { readonly action: string; readonly cause: unknown } | undefined;
   for (const user of all) {
     if (signals.stopping.aborted) return { kind: 'stopped', acts };
@@ -90,7 +92,7 @@ export async function runUserRound(
       acts += done;
       waitMs = Math.min(
         waitMs,
-        done > 0 ? USER_RETRY_MS : isReady(user) ? lookMsOf(user) : USER_WAIT_MS,
+        done > 0 ? USER_RETRY_MS : isReady(user) ? USER_ROUND_MS : USER_WAIT_MS,
       );
     } catch (cause) {
       failure ??= { action: `user ${user.metadata.name}`, cause };
@@ -107,11 +109,11 @@ async function reconcileUser(ports: UserRoundPorts, work: Work): Promise<number>
   const { known, signals } = work;
   const { uid = '' } = known.user.metadata;
   const judged = judgeUser(known, clock.nowMs());
-  const { caRotation, encrypted = [] } = known.cluster?.status ?? {};
-  const tls = `${caRotation?.phase} ${encrypted}`;
+  const state = judged === undefined ? await stateOf(ports, work) : '';
   const last = looked.get(uid);
-  const isFresh =
-    last?.tls === tls && Math.abs(clock.nowMs() - (last?.atMs ?? 0)) < lookMsOf(known.user);
+  // A look that cannot wait for the next round is due now.
+  const freshMs = lookMsOf(known.user) - USER_ROUND_MS;
+  const isFresh = last?.state === state && Math.abs(clock.nowMs() - last.atMs) < freshMs;
   if (judged === undefined && isReady(known.user) && isFresh) return 0;
   const step = judged ?? planUser(await ask(ports, work), clock.nowMs());
   work.hasChanges = step.acts.length > 0;
@@ -121,12 +123,25 @@ async function reconcileUser(ports: UserRoundPorts, work: Work): Promise<number>
     ports.users.recordEvent(known.user, act.event);
   }
   if (judged === undefined && step.acts.length === 0) {
-    looked.set(uid, { atMs: clock.nowMs(), tls });
+    looked.set(uid, { atMs: clock.nowMs(), state });
   } else {
     looked.delete(uid);
   }
   const isWritten = await writeStatus(ports, work, step);
   return step.acts.length + (isWritten ? 1 : 0);
+}
+
+/**
+ * A user is checked at once when this changes: its Secret follows the scheme and each step of a CA
+ * rotation, its password follows the Secret, and a restore brings back an earlier account.
+ */
+async function stateOf({ users, clock }: UserRoundPorts, work: Work): Promise<string> {
+  const { user, cluster } = work.known;
+  const { caRotation, encrypted, clusterID } = cluster?.status ?? {};
+  const hasPassword = cluster !== undefined && credentialsOf(cluster) === 'password';
+  const signal = anySignal([work.signals.stopping, clock.deadline(KUBE_READ_DEADLINE_MS)]);
+  const { login } = hasPassword ? await users.secretsOf(user, 'password', signal) : {};
+  return JSON.stringify([caRotation?.phase, encrypted, clusterID, login]);
 }
 
 async function ask({ users, member, clock }: UserRoundPorts, work: Work): Promise<ObservedUser> {

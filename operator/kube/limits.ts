@@ -66,6 +66,8 @@ export const EVENT_MESSAGE_LENGTH_MAX = 1024;
  * Secret is looked up in every round.
  */
 export const SECRET_AGE_MS = 60_000;
+/** The same for the password of an EtcdUser, whose programs are refused until it is set. */
+export const USER_SECRET_AGE_MS = 25_000;
 /** Six Secrets for each of hundreds of clusters. Beyond it, unused entries are evicted. */
 export const SECRETS_KNOWN_MAX = 4_096;
 /** A Secret in use is read again sooner: every minute for a cluster, every five for a user. */

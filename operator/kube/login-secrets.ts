@@ -24,6 +24,7 @@ interface Known {
   /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
+  readonly version: string | undefined;
   readonly extras?: ObservedExtras;
 }
 
@@ -59,8 +60,9 @@ export class LoginSecrets {
     place: { readonly namespace: string; readonly name: string },
     { user, ownerUid }: { readonly user: string; readonly ownerUid: string | undefined },
     signal: AbortSignal,
+    ageMs?: number,
   ): Promise<ObservedLogin> {
-    const found = await this.#reader.look(place, loginOf(user), signal);
+    const found = await this.#reader.look(place, loginOf(user), signal, ageMs);
     if (found.kind !== 'present') return found;
     const { login: _, ownerUid: owner, ...facts } = found.content;
     return { kind: 'present', isOwn: owner === ownerUid, ...facts };
@@ -106,7 +108,8 @@ function decodeLogin(raw: unknown, user: string): Known {
   });
   const problem = problemWith({ name, password }, user);
   const found = problem === undefined ? { login: { user, password } } : { problem };
-  return { ownerUid: ownerUidOf(raw), ...found, ...extrasIn(raw) };
+  const version = textAt(recordAt(raw, 'metadata'), 'resourceVersion');
+  return { ownerUid: ownerUidOf(raw), version, ...found, ...extrasIn(raw) };
 }
 
 export function ownerUidOf(raw: unknown): string | undefined {

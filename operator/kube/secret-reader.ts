@@ -44,9 +44,10 @@ export class SecretReader<Content> {
     place: SecretName,
     decode: SecretDecoder<Content>,
     signal: AbortSignal,
+    ageMs: number = SECRET_AGE_MS,
   ): Promise<SecretLook<Content>> {
     const known = this.#known.get(keyOf(place.namespace, place.name));
-    if (known !== undefined && Math.abs(Date.now() - known.readAtMs) < SECRET_AGE_MS) {
+    if (known !== undefined && Math.abs(Date.now() - known.readAtMs) < ageMs) {
       return { kind: 'present', content: known.content };
     }
     try {

@@ -12,6 +12,7 @@ import type { EventRecorder } from './event-recorder.ts';
 import { extrasIn, withExtras } from './extra-keys.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
+import { USER_SECRET_AGE_MS } from './limits.ts';
 import { type LoginSecrets, ownerUidOf } from './login-secrets.ts';
 import type { ObjectStore } from './object-store.ts';
 import { secretsIn } from './secret-reader.ts';
@@ -52,7 +53,7 @@ export class UserObjects {
     const place = { namespace, name: userSecretName(user) };
     if (credentials === 'password') {
       const owner = { user: usernameOf(user), ownerUid: uid };
-      return { login: await logins.look(place, owner, signal) };
+      return { login: await logins.look(place, owner, signal, USER_SECRET_AGE_MS) };
     }
     const example = { namespace, name: tlsSecretNames(user.spec.clusterName).client };
     return {

@@ -70,6 +70,8 @@ export type ObservedLogin =
       readonly kind: 'present';
       readonly isOwn: boolean;
       readonly problem?: string;
+      /** Its resourceVersion, which changes with the password. */
+      readonly version?: string | undefined;
       readonly extras?: ObservedExtras;
     };
 

@@ -2,14 +2,16 @@
 // goes again. Method: the real rounds and edges, a server that speaks the Kubernetes API, and a
 // real member in the place of the one that the objects name. A failure means a tenant that waits
 // for ever.
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
+import { USER_ROUND_MS } from '../../../operator/controller/limits.ts';
 import { type Look, runUserRound } from '../../../operator/controller/user-round.ts';
 import { CertManager } from '../../../operator/kube/cert-manager.ts';
 import { ClusterObjects } from '../../../operator/kube/cluster-objects.ts';
 import { plainConnection } from '../../../operator/kube/connection.ts';
 import { EventRecorder } from '../../../operator/kube/event-recorder.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
+import { USER_SECRET_AGE_MS } from '../../../operator/kube/limits.ts';
 import { LoginSecrets } from '../../../operator/kube/login-secrets.ts';
 import { ObjectStore } from '../../../operator/kube/object-store.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
@@ -126,6 +128,24 @@ async function roundsUntil(isSo: () => boolean): Promise<void> {
     })
     .toBe(true);
 }
+
+it('sets a password within a minute of its change in the Secret', async () => {
+  await roundsUntil(() => JSON.stringify(user()).includes('UserReady'));
+  let rest = await round();
+  while (rest.kind !== 'done' || rest.requeueAfterMs < USER_ROUND_MS) rest = await round();
+  const secret = api.objects.get(SECRET);
+  const data = { ...Object(secret?.['data']), password: btoa('another') };
+  api.put('/api/v1/namespaces/db/secrets', { ...secret, data });
+  const realNow = Date.now;
+  const now = vi.spyOn(Date, 'now').mockImplementation(() => realNow() + rest.requeueAfterMs);
+  onTestFinished(() => now.mockRestore());
+  await round();
+  const credentials = { user: 'ada', password: 'another' };
+  const client = new EtcdClient({ endpoints: [member.endpoint], credentials, ...PATIENT });
+  onTestFinished(() => client.close());
+  await client.kv.put('/ada/a', '0');
+  expect(USER_ROUND_MS + USER_SECRET_AGE_MS).toBeLessThan(60_000);
+});
 
 it('makes the user, its role and its Secret, and cleans up after it', async () => {
   await roundsUntil(() => JSON.stringify(user()).includes('UserReady'));
