@@ -96,6 +96,8 @@ async function restore(server: S3Server, folder: string, moment: Moment): Promis
     `--s3-endpoint=${server.url}`,
     `--to-time=${moment.time}`,
     `--data-dir=${dataDir}`,
+    // A raised revision would change the hash.
+    '--bump-revision=0',
   ];
   await until('the moment is restored', () => mustRun(ETCDUTL_BIN, args, { env }), 60_000);
   const told = await mustRun(ETCDUTL_BIN, ['hashkv', dataDir, '--write-out=json']);
