@@ -47,10 +47,11 @@ export function tlsTowardsClients(
   }
   const trustedCaFile = values.text('trusted-ca-file');
   const crlFile = values.text('client-crl-file');
-  if (crlFile !== '' && trustedCaFile === '') {
+  const given = { certFile: values.text('cert-file'), keyFile: values.text('key-file') };
+  // etcd: tests/framework/e2e/cluster_proxy.go passes a list also to proxies without a certificate.
+  if (crlFile !== '' && given.certFile !== '' && trustedCaFile === '') {
     throw new CommandFailure('--client-crl-file would refuse nobody without --trusted-ca-file');
   }
-  const given = { certFile: values.text('cert-file'), keyFile: values.text('key-file') };
   const isGiven = trustedCaFile + given.certFile + given.keyFile !== '';
   if (!isGiven && !values.isOn('auto-tls')) return undefined;
   const directory = join(values.text('data-dir'), 'fixtures', 'proxy');

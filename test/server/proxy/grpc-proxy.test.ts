@@ -271,7 +271,7 @@ describe('the HTTP side of the proxy', () => {
 describe('a proxy that cannot start', () => {
   it.each([
     [['--resolver-prefix=a'], 'invalid resolver-ttl 0'],
-    [['--auto-tls', '--client-crl-file=crl'], '--client-crl-file would refuse nobody'],
+    [['--cert-file=c', '--client-crl-file=crl'], '--client-crl-file would refuse nobody'],
     [['--resolver-ttl=3'], 'invalid resolver-prefix ""'],
     [
       ['--resolver-ttl=3', '--resolver-prefix=a', '--advertise-client-url='],
