@@ -32,7 +32,10 @@ export class AccessControl {
       return errorResponse(403, 'origin not allowed; list it in --cors');
     }
     if (!request.secure) {
-      if (this.#anyHost && !this.#isReadByPage(request, path)) return undefined;
+      if (this.#anyHost && this.#isReadByPage(request, path)) {
+        return errorResponse(421, 'unknown host name; list it in --advertise-client-urls');
+      }
+      if (this.#anyHost) return undefined;
       const host = hostOf(request.headers['host'] ?? '');
       if (this.#options.hostWhitelist.includes(host)) return undefined;
       const message = 'rejecting HTTP request to prevent DNS rebinding attacks';
@@ -55,9 +58,10 @@ export class AccessControl {
     return isOwnOrigin(request, this.#options.ownNames);
   }
 
-  /** The JSON gateway takes only POST, and the probes tell nothing about keys or settings. */
+  /** Other methods have an origin, and the probes tell nothing about keys or settings. */
   #isReadByPage(request: HttpRequest, path: string): boolean {
-    if (this.#anyOrigin || request.method !== 'GET' || PROBES.test(path)) return false;
+    if (this.#anyOrigin || !/^(?:GET|HEAD)$/.test(request.method) || PROBES.test(path))
+      return false;
     return mayBeRebound(request, this.#options.ownNames);
   }
 

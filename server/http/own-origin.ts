@@ -20,8 +20,12 @@ export function isOwnOrigin(request: HttpRequest, ownNames: readonly string[]): 
   return isLibrary && !LOOPBACK.test(request.remoteAddress ?? '');
 }
 
-/** A page's GET to its own site has no origin, so only the name in Host gives it away. */
+/**
+ * A page's GET to its own site has no origin, so only the name in Host gives it away. A page cannot
+ * remove Accept-Language, which tells it from the programs behind a local proxy.
+ */
 export function mayBeRebound(request: HttpRequest, ownNames: readonly string[]): boolean {
+  if (request.headers['accept-language'] === undefined) return false;
   const called = `http://${request.headers['host'] ?? ''}`;
   if (!LOOPBACK.test(request.remoteAddress ?? '') || !URL.canParse(called)) return false;
   return !isOwnName(request, new URL(called).hostname, ownNames);

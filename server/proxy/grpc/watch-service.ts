@@ -46,6 +46,7 @@ class WatchProxyCall implements BidiListener {
   #nextId = 0n;
   #isHeld = false;
   #account = '';
+  hasCreated = false;
 
   constructor(call: BidiCall, { groups, accounts, keySpace }: WatchProxyDeps) {
     this.#call = call;
@@ -110,9 +111,9 @@ class WatchProxyCall implements BidiListener {
     } else for (const each of watchers) each.reportPosition();
   }
 
-  /** A member accepted the token when the stream began. */
-  get isConfirmed(): boolean {
-    return this.#account !== '';
+  /** A member accepted the token when the stream began, and no watcher runs on it yet. */
+  get isStarting(): boolean {
+    return this.#account !== '' && !this.hasCreated;
   }
 
   /** After this status a client logs in, and resumes its watches if it still may. */
@@ -231,6 +232,7 @@ class ClientWatcher implements PlacedWatcher {
     // A watcher may be placed more than once.
     if (this.#isCreated) return;
     this.#isCreated = true;
+    this.#stream.hasCreated = true;
     this.#send(header, { created: true });
   }
 
@@ -264,7 +266,7 @@ class ClientWatcher implements PlacedWatcher {
     const reason = failure instanceof WatchCanceledError ? failure.reason : failure;
     const code = isEtcdError(reason) && TOKEN_REFUSALS.has(reason.code) ? reason.code : undefined;
     // Any change of users outdates a JWT, also while clientv3 resumes, which it then gives up.
-    const isOvertaken = code === 'authOldRevision' && this.#stream.isConfirmed;
+    const isOvertaken = code === 'authOldRevision' && this.#stream.isStarting;
     if (isOvertaken || (this.#isCreated && code !== undefined)) {
       this.#stream.askForLogin();
       return;

@@ -354,7 +354,9 @@ describe('access', () => {
     [200, '/debug/vars', 'service:1', REMOTE],
   ])('answers %i to a GET of %s at %s from %s', (code, path, host, remoteAddress) => {
     options = { ...OPEN, cors: [] };
-    expect(ask(path, { headers: { host }, remoteAddress }).status).toBe(code);
+    const headers = { host, 'accept-language': '' };
+    expect(ask(path, { headers, remoteAddress }).status).toBe(code);
+    expect(ask(path, { headers: { host }, remoteAddress }).status).not.toBe(421);
   });
 
   it('refuses unknown host names without TLS', () => {
