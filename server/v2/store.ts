@@ -77,8 +77,8 @@ export class V2Store {
   /**
    * Tells apart clusters that began empty under one ID: the request ID of the first publication in
    * their log, and empty until then. Not in etcd. It is kept here because Raft snapshots bring this
-   * store to every new member, while backups lack it, so that a restored cluster has none. Nor has one
-   * that etcd or a release up to 0.7.0 founded, and those drop it from their snapshots.
+   * store to every new member, while backups lack it, so that a restored cluster has none. Nor has
+   * one that etcd or a release up to 0.7.0 founded, and those drop it from their snapshots.
    */
   origin: string | undefined = undefined;
   readonly stats: V2Stats = new V2Stats();
