@@ -44,6 +44,8 @@ export class ArchiveWorkload {
   /** By which each machine's wall clock was set. Only the archive reads these clocks. */
   readonly #jumpsMs: Map<Machine, number> = new Map();
   readonly #recents: Map<Machine, RecentLog> = new Map();
+  /** The machines that run without the recipients that others have. */
+  readonly #unrolled: Set<Machine> = new Set();
   #isEnding = false;
 
   constructor(world: SimWorld) {
@@ -66,6 +68,11 @@ export class ArchiveWorkload {
   async checkComplete(): Promise<void> {
     const world = this.#world;
     this.#isEnding = true;
+    // A leader without recipients writes nothing to an encrypted archive, so the roll has to end.
+    for (const machine of [...this.#unrolled]) {
+      machine.crash('kill');
+      machine.boot();
+    }
     const { committedIndex } = world.raftChecker;
     const untilUs = world.queue.nowUs + BASE_RETRY_MS * 1000 + 4 * HANG_US_MAX;
     while (this.checker.restoredIndex < committedIndex && world.failure === undefined) {
@@ -149,7 +156,11 @@ export class ArchiveWorkload {
       recent.add(log.slice(before + 1, position.index + 1), clock.wallMs());
     this.#recents.set(machine, recent);
     process.onCommitted = (entries) => recent.add(entries, clock.wallMs());
-    const recipients = world.scenario.seed % 2 === 0 ? pick(this.#keyPrng, RECIPIENTS) : [];
+    const isEncrypted = world.scenario.seed % 2 === 0;
+    const choices = RECIPIENTS.filter(({ length }) => length > 0 || !this.#isEnding);
+    const recipients = isEncrypted ? pick(this.#keyPrng, choices) : [];
+    if (isEncrypted && recipients.length === 0) this.#unrolled.add(machine);
+    else this.#unrolled.delete(machine);
     new Archiver(
       {
         bucket: withEncryption(this.#bucket.open(process), simKeys(recipients)),
