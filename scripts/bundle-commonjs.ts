@@ -2,7 +2,7 @@
 // synchronously takes far less time and memory than loading hundreds of modules.
 
 import { resolve } from 'node:path';
-import { build, type RolldownOutput } from 'rolldown';
+import { build, type Plugin, type RolldownOutput } from 'rolldown';
 import { PLAIN_EXPORTS } from './plain-exports.ts';
 
 /** Sources by the name of their bundled file. */
@@ -51,6 +51,7 @@ export interface BundleSettings {
   readonly external?: readonly RegExp[];
   /** The pattern for the names of shared files. */
   readonly chunkFileNames?: string;
+  readonly plugins?: readonly Plugin[];
 }
 
 export function bundleCommonJs(
@@ -61,6 +62,7 @@ export function bundleCommonJs(
     minify,
     external = [],
     chunkFileNames = '[name]-[hash].cjs',
+    plugins = [],
   }: BundleSettings,
 ): Promise<RolldownOutput> {
   return build({
@@ -68,7 +70,7 @@ export function bundleCommonJs(
     cwd: root,
     platform: 'node',
     external: [...EXTERNAL, ...external],
-    plugins: [PLAIN_EXPORTS],
+    plugins: [PLAIN_EXPORTS, ...plugins],
     transform: { target: 'node20' },
     output: {
       dir: directory,

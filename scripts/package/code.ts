@@ -2,6 +2,7 @@
 // modules re-export it, so `import` and `require` return the same classes.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Plugin } from 'rolldown';
 import {
   ADDON_ENTRY,
   bundleCommonJs,
@@ -20,6 +21,15 @@ const ENTRIES = {
   ...Object.fromEntries(PUBLIC_MODULES.map(({ name, path }) => [name, `${path}.ts`])),
   ...TOOL_ENTRIES,
   'remote-main': 'server/testing/remote-main.ts',
+};
+
+/** The index of grpc-js loads its server, which no code of the package uses or exports. */
+const WITHOUT_GRPC_SERVER: Plugin = {
+  name: 'without-grpc-server',
+  load: (path) =>
+    /@grpc\/grpc-js\/build\/src\/server(?:-interceptors|-call)?\.js$/.test(path)
+      ? 'module.exports = {};'
+      : null,
 };
 
 const KUBERNETES_CHECK = `try {
@@ -59,6 +69,7 @@ export async function writeCode(directory: string): Promise<readonly string[]> {
     external: [PEERS, UNBUNDLED],
     // The files name each other over a thousand times. Stack traces still name the functions.
     chunkFileNames: '[hash:7].cjs',
+    plugins: [WITHOUT_GRPC_SERVER],
   });
   const chunks = output.filter((file) => file.type === 'chunk');
   for (const { isEntry, name, exports } of chunks) {
