@@ -73,7 +73,8 @@ async function startSide(folder: string, options: SideOptions): Promise<Side> {
     clientPort,
     peerPort,
     advertisedPeerPort,
-    args: script.flags,
+    // etcd's default, so that the CORS headers are compared too.
+    args: ['--cors=*', ...script.flags],
     ...(bin === undefined ? {} : { bin }),
   });
   const url = `http://${member.endpoint}`;
