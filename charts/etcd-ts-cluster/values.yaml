@@ -56,7 +56,7 @@ replacement: {}
 leadership: {}
 # -- Database maintenance: noSpaceRemedy, defrag.
 maintenance: {}
-# -- Initial data: takeover (from a running etcd), restore (from a backup) or adoptVolumes (from kept volumes).
+# -- Initial data: takeover (from a running etcd) or restore (from a backup). Otherwise kept volumes are adopted.
 bootstrap: {}
 # -- Scraping. Not supported yet: the API refuses podMonitor.
 monitoring: {}

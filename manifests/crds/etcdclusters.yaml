@@ -7415,7 +7415,9 @@ spec:
                           maxLength: 5
                 bootstrap:
                   type: object
-                  description: Initial data. Except for takeover, it is read only when the cluster is created.
+                  description: >-
+                    Initial data, in place of the volumes that a deleted EtcdCluster of this name
+                    has left. Except for takeover, it is read only when the cluster is created.
                   properties:
                     restore:
                       type: object
@@ -7682,11 +7684,6 @@ spec:
                           default: true
                       required:
                         - endpoints
-                    adoptVolumes:
-                      type: boolean
-                      description: >-
-                        Take over the volumes that a deleted EtcdCluster of this name has left, with
-                        their data.
                 monitoring:
                   type: object
                   description: Scraping of metrics.
@@ -7955,16 +7952,9 @@ spec:
                     ? 1 : 0) == 1)
                   message: restore needs backupName, or one of s3, azure and volume with file or toTime
                 - rule: >-
-                    !has(self.bootstrap) || !has(self.bootstrap.restore) ||
-                    !has(self.bootstrap.adoptVolumes) || !self.bootstrap.adoptVolumes
-                  message: >-
-                    a cluster starts from a backup (restore) or from kept volumes (adoptVolumes),
-                    not both
-                - rule: >-
                     !(has(self.bootstrap) && has(self.bootstrap.takeover)) ||
-                    (size(self.bootstrap.takeover.endpoints) > 0 && !has(self.bootstrap.restore) &&
-                    !(has(self.bootstrap.adoptVolumes) && self.bootstrap.adoptVolumes))
-                  message: takeover needs at least one endpoint, and excludes restore and adoptVolumes
+                    (size(self.bootstrap.takeover.endpoints) > 0 && !has(self.bootstrap.restore))
+                  message: takeover needs at least one endpoint, and excludes restore
                 - rule: '!has(self.storage.autoGrow) || self.storage.medium == ''Disk'''
                   message: 'autoGrow needs medium Disk: no other can grow while a member runs'
                 - rule: >-

@@ -221,13 +221,10 @@ const SPEC_FIELDS: Readonly<Record<string, Schema>> = {
   leadership: LEADERSHIP_SCHEMA,
   maintenance: MAINTENANCE_SCHEMA,
   bootstrap: record(
-    'Initial data. Except for takeover, it is read only when the cluster is created.',
+    'Initial data, in place of the volumes that a deleted EtcdCluster of this name has left. Except for takeover, it is read only when the cluster is created.',
     {
       restore: RESTORE_SCHEMA,
       takeover: TAKEOVER_SCHEMA,
-      adoptVolumes: flag(
-        'Take over the volumes that a deleted EtcdCluster of this name has left, with their data.',
-      ),
     },
   ),
   monitoring: record('Scraping of metrics.', {

@@ -112,7 +112,6 @@ export function resolveSpec(spec: EtcdClusterSpec): ResolvedSpec {
     audit: spec.audit,
     endRevokedStreams: spec.auth?.endRevokedStreams,
     noSpaceRemedy: spec.maintenance?.noSpaceRemedy ?? false,
-    adoptVolumes: spec.bootstrap?.adoptVolumes ?? false,
     paused: spec.paused ?? false,
   };
 }

@@ -52,7 +52,6 @@ export interface ResolvedSpec {
   readonly defrag?: Part<'maintenance'>['defrag'];
   readonly leadership?: EtcdClusterSpec['leadership'];
   readonly noSpaceRemedy: boolean;
-  readonly adoptVolumes: boolean;
   readonly paused: boolean;
 }
 

@@ -58,6 +58,8 @@ export const ANNOTATION_RESTORE = 'etcd-ts.io/restore';
 export const ANNOTATION_SWAP_BACK = 'etcd-ts.io/swap-back';
 /** On a claim that was created for a member whose first Pod checks that the volume is unused. */
 export const ANNOTATION_EXPECT_EMPTY = 'etcd-ts.io/expect-empty';
+/** On an adopted claim: the UID of the deleted EtcdCluster that left it. */
+export const ANNOTATION_ADOPTED_FROM = 'etcd-ts.io/adopted-from';
 /** On a claim whose contents a restore in place has written and verified. */
 export const ANNOTATION_RESTORED = 'etcd-ts.io/restored';
 /** On a Pod that restores a backup: the UID of the volume that it fills. */

@@ -78,7 +78,7 @@ export const CONDITION_REASONS = {
   ScalingOut: 'A member is being added: as a learner first, as a voter once it has caught up.',
   ScalingIn: 'A member is being removed.',
   VolumesAmbiguous:
-    'bootstrap.adoptVolumes is set, and there are volumes of more than one earlier cluster of this name. The message lists them by age, with the commands that delete them.',
+    'There are volumes of more than one earlier cluster of this name. The message lists them by age, with the commands that delete them.',
   TakingOver: 'A takeover is checking the source, adding members, handing over or aborting. Wait.',
   TakeoverWaiting: 'A takeover waits for you; the message names the next step.',
   TakeoverBlocked: 'A takeover cannot go on; the message names each obstacle and its remedy.',
@@ -282,8 +282,7 @@ export const EVENT_REASONS = {
   VolumeNotCreated: 'The API server refuses to create a volume. The operator retries.',
   VolumeReleased: 'The volume of a removed member is kept, and labeled as released.',
   VolumeMarked: 'A PersistentVolumeClaim got labels or annotations of spec.storage.',
-  VolumesKept: 'A cluster starts empty while volumes of an earlier one of its name are kept.',
-  VolumeAdopted: 'A volume of an earlier cluster was adopted (bootstrap.adoptVolumes).',
+  VolumeAdopted: 'A volume of an earlier cluster was adopted.',
   VolumeGrown: 'Expansion of a volume was requested.',
   VolumeNotGrown:
     'The API server refuses to grow a volume; the message says why. The operator retries.',

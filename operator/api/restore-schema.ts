@@ -51,13 +51,4 @@ export const RESTORE_RULES: readonly Rule[] = [
       );
     },
   },
-  {
-    scope: 'spec',
-    path: 'spec.bootstrap',
-    cel: `${ABSENT} || !has(self.bootstrap.adoptVolumes) || !self.bootstrap.adoptVolumes`,
-    message:
-      'a cluster starts from a backup (restore) or from kept volumes (adoptVolumes), not both',
-    holds: ({ spec: { bootstrap } }) =>
-      bootstrap?.restore === undefined || bootstrap.adoptVolumes !== true,
-  },
 ];

@@ -127,11 +127,10 @@ export const TAKEOVER_RULES: readonly Rule[] = [
   {
     scope: 'spec',
     path: 'spec.bootstrap.takeover',
-    cel: `!${has('self')} || (size(self.bootstrap.takeover.endpoints) > 0 && !has(self.bootstrap.restore) && !(has(self.bootstrap.adoptVolumes) && self.bootstrap.adoptVolumes))`,
-    message: 'takeover needs at least one endpoint, and excludes restore and adoptVolumes',
-    holds: ({ spec: { bootstrap: { takeover, restore, adoptVolumes } = {} } }) =>
-      takeover === undefined ||
-      (takeover.endpoints?.length > 0 && restore === undefined && adoptVolumes !== true),
+    cel: `!${has('self')} || (size(self.bootstrap.takeover.endpoints) > 0 && !has(self.bootstrap.restore))`,
+    message: 'takeover needs at least one endpoint, and excludes restore',
+    holds: ({ spec: { bootstrap: { takeover, restore } = {} } }) =>
+      takeover === undefined || (takeover.endpoints?.length > 0 && restore === undefined),
   },
   {
     scope: 'object',

@@ -2,7 +2,7 @@
 // on (name, UID, spec) and strips unused ones. The rest is trusted, because the API server
 // validates it, for our kinds against our schemas.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
-import type { EtcdCluster } from '../api/etcd-cluster.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
 import type {
@@ -52,7 +52,21 @@ export function decodeMeta(raw: unknown): ObjectMeta {
 }
 
 export function decodeCluster(raw: unknown): EtcdCluster {
-  return whole<EtcdCluster>(raw, 'etcd-ts.io/v1alpha1', 'EtcdCluster');
+  const cluster = whole<EtcdCluster>(raw, 'etcd-ts.io/v1alpha1', 'EtcdCluster');
+  const { spec, status } = cluster;
+  const last = status?.lastValidSpec;
+  return {
+    ...cluster,
+    spec: withoutRetired(spec),
+    ...(last && { status: { ...status, lastValidSpec: { ...withoutRetired(last) } } }),
+  };
+}
+
+/** Up to release 0.7.0, bootstrap.adoptVolumes asked for what every cluster now does. */
+function withoutRetired(spec: EtcdClusterSpec): EtcdClusterSpec {
+  if (!('adoptVolumes' in recordAt(spec, 'bootstrap'))) return spec;
+  const { adoptVolumes: _, ...bootstrap } = recordAt(spec, 'bootstrap');
+  return { ...spec, bootstrap };
 }
 
 export function decodeMember(raw: unknown): EtcdMember {

@@ -3,8 +3,18 @@
 // retention policy.
 import type { PersistentVolumeClaim } from '../api/kube-objects.ts';
 import { clusterLabels, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../api/labels.ts';
+import type { StringMap } from '../api/meta.ts';
 import { claimName } from '../api/names.ts';
 import type { ClusterContext } from './context.ts';
+
+/**
+ * Argo CD before 3.0 prunes every object without an owner whose label app.kubernetes.io/instance
+ * is the name of an Application.
+ */
+export const NOT_PRUNED: StringMap = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+};
 
 export function buildClaim(context: ClusterContext, member: string): PersistentVolumeClaim {
   const { size, storageClassName, labels, annotations } = context.spec.storage;
@@ -21,7 +31,7 @@ export function buildClaim(context: ClusterContext, member: string): PersistentV
         // Distinguishes this cluster's volumes from those of an earlier cluster with the same name.
         [LABEL_CLUSTER_UID]: context.uid,
       },
-      ...(annotations === undefined ? {} : { annotations }),
+      annotations: { ...NOT_PRUNED, ...annotations },
     },
     spec: {
       accessModes: ['ReadWriteOnce'],

@@ -24,10 +24,11 @@ export function defaultQuotaModeOf(
   const isMarked = ({ metadata }: Pod | EtcdCluster | PersistentVolumeClaim): boolean =>
     metadata?.annotations?.[ANNOTATION_QUOTA_MODE] === 'in-use';
   if (status?.defaultQuotaMode === 'in-use' || [cluster, ...pods].some(isMarked)) return 'in-use';
-  const { takeover, adoptVolumes = false } = spec.bootstrap ?? {};
+  const { takeover, restore } = spec.bootstrap ?? {};
+  const adopts = restore === undefined && (spec.storage?.medium ?? 'Disk') === 'Disk';
   const isNew = pods.length === 0 && status?.clusterID === undefined;
   const adopted = claims.filter(
-    ({ metadata }) => adoptVolumes && metadata.labels?.[LABEL_RELEASED] === undefined,
+    ({ metadata }) => adopts && metadata.labels?.[LABEL_RELEASED] === undefined,
   );
   return isNew && takeover === undefined && adopted.every(isMarked) ? 'in-use' : undefined;
 }

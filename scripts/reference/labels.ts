@@ -85,6 +85,10 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'Changes with its Secrets, so that the kubelet refreshes the mounted files at once.',
   ],
   ANNOTATION_ATTEMPT: ['backup Pod', 'The number of the attempt.'],
+  ANNOTATION_ADOPTED_FROM: [
+    'PersistentVolumeClaim',
+    'The UID of the deleted EtcdCluster that left it.',
+  ],
   ANNOTATION_RESTORED: [
     'PersistentVolumeClaim',
     'A restore in place has written and verified its contents.',

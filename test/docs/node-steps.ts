@@ -39,8 +39,12 @@ const ACCESS = [
 ];
 
 const SETTINGS = [
-  step('platforms', 'Prune=false', has('pvc', '.metadata.annotations', 'Prune=false'), 'create'),
-  step('platforms', 'linkerd', pod('.metadata', 'linkerd.io/inject.*sidecar.istio.io/inject')),
+  step(
+    'platforms',
+    'linkerd',
+    pod('.metadata', 'linkerd.io/inject.*sidecar.istio.io/inject'),
+    'create',
+  ),
   step('platforms', 'safe-to-evict', pod('.metadata.annotations', 'safe-to-evict":"true')),
   step(
     'platforms',
@@ -97,12 +101,12 @@ const DATA = [
     'main .status.grown | grep 8Mi && ctl put small yes',
     `patch '{spec: {maintenance: null}}'; ready; fill`,
   ),
-  step('platforms', 'adoptVolumes', SERVES, 'kubectl delete etcdcluster main'),
   step(
     'backup',
     'backupPods',
     `kubectl apply -f manifests/samples/backup-to-volume.yaml && grep '"cpu":"200m"' pods`,
-    `kubectl get pods --watch -o 'jsonpath={.spec.containers[0].resources}' >pods &`,
+    `kubectl delete etcdcluster main; patch 'spec: {}'; ready; ctl get greeting | grep hello
+    kubectl get pods --watch -o 'jsonpath={.spec.containers[0].resources}' >pods &`,
   ),
   step('restore', 'restore main before-upgrade', SERVES, `${BACK_UP}; ctl put greeting wrong`),
   step(

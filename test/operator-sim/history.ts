@@ -16,6 +16,7 @@ import { sealedCluster } from '../../operator/specs/initial-cluster.ts';
 import { memberOf, Violation } from './etcd-model.ts';
 import { execute, type Interference } from './executor.ts';
 import { deleteBesideOutage, deleteSeed, fill, heal, replaceWiped, strike } from './faults.ts';
+import { collectGarbage, deleteCluster } from './garbage-collector.ts';
 import { isForeign, meddle, restoreLastMarks } from './meddling.ts';
 import { mislead } from './misleading.ts';
 import { refuse } from './refusing.ts';
@@ -42,6 +43,7 @@ const USERS = 6_000_000_011;
 const HOARDERS = 7_000_000_001;
 const GROWERS = 8_000_000_011;
 const DELETERS = 9_000_000_001;
+const RETURNERS = 10_000_000_019;
 /** More than anybody raises storage.size to in a storm. */
 const GROWTH_LIMIT = '64Gi';
 
@@ -115,12 +117,39 @@ export function runHistory(seed: number): HistoryResult {
     const calmRounds = settle(world, trace);
     if (isEncrypted && world.api.cluster?.spec.replicas !== 0) checkTrust(world);
     if (hasUsers && world.api.cluster?.spec.replicas !== 0) checkUsers(world);
+    const returners = new Prng(seed + RETURNERS);
+    if (!isShortLived && returners.chance(0.5)) applyAgain(world, trace, returners);
     return { world, trace, calmRounds };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
     const tail = trace.slice(-60).join('\n');
     throw new Violation(`seed ${seed}: ${error.message}\n${tail}`, { cause: error });
   }
+}
+
+/** A cluster that is deleted and applied again serves what it served, even if operators die. */
+function applyAgain(world: World, trace: string[], prng: Prng): void {
+  const { api, etcd } = world;
+  const { spec, status } = api.cluster;
+  if (status?.clusterID === undefined) return;
+  const rounds = (count: number, isOver = (): boolean => false): void => {
+    for (let round = 0; round < count && !isOver(); round++) {
+      world.pass(prng.between(1_000, 20_000));
+      const dies = prng.chance(0.5) && { diesAfter: prng.below(6) };
+      reconcile(world, trace, { interference: { failureChance: 0.1, ...dies }, ageRounds: 0 });
+      collectGarbage(world);
+    }
+  };
+  note(trace, world, 'deleted');
+  deleteCluster(world, 'background');
+  rounds(CALM_ROUNDS, () => api.cluster === undefined && api.pods.size === 0);
+  note(trace, world, 'applied again');
+  api.createCluster(spec, world.nowMs);
+  world.outcomes = new Map();
+  rounds(UNAIDED_ROUNDS);
+  settle(world, trace);
+  if (api.cluster.status?.clusterID !== status.clusterID || etcd.clusterId !== status.clusterID)
+    throw new Violation('the name serves another cluster than before its deletion');
 }
 
 /** Rounds without faults until nothing is left to do; a Violation if that does not come. */

@@ -4,7 +4,6 @@
 import { describe, expect, it } from 'vitest';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { usageOf, WEBHOOKS } from './admission.ts';
-import { deleteCluster } from './garbage-collector.ts';
 import { settle } from './history.ts';
 import { deleteAndApply, edit, MINUTE_MS, platformOf, restart, withMemory } from './platform.ts';
 
@@ -344,21 +343,5 @@ describe('after a deletion', () => {
     expect('grown' in world.api.cluster.status).toBe('autoGrow' in spec.storage);
     world.lateChance = 0;
     deleteAndApply(world, 'orphan');
-  });
-
-  it('the advice for kept volumes names those of the empty cluster, which are listed last', () => {
-    const world = settled({ replicas: 1 });
-    const recreate = (spec) => {
-      deleteCluster(world, 'background');
-      world.run(MINUTE_MS);
-      world.etcd.acknowledged = 0;
-      world.api.createCluster({ replicas: 1, ...spec }, world.nowMs);
-      world.run(MINUTE_MS);
-    };
-    recreate({});
-    const command = `(kubectl delete pvc -n db -l etcd-ts.io/cluster-uid=${world.api.cluster.metadata.uid})`;
-    expect(world.events.find(({ reason }) => reason === 'VolumesKept').message).toContain(command);
-    recreate({ bootstrap: { adoptVolumes: true } });
-    expect(says(world, 'Progressing').split('; ').at(-1)).toContain(command);
   });
 });

@@ -35,7 +35,6 @@ export function runPlatformHistory(seed: number): PlatformWorld {
     replicas,
     ...withMemory('512Mi'),
     storage: { retention: { whenDeleted: pick(prng, ['Delete', 'Retain']) } },
-    bootstrap: { adoptVolumes: true },
     ...(prng.chance(0.3) && { tls: TLS, ...AUTH_SPEC }),
   };
   const world = platformOf(spec, replicas + pick(prng, [0, 0, 1, 2]), prng);

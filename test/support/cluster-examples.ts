@@ -308,11 +308,10 @@ export const BAD_SPECS: readonly (readonly [string, EtcdClusterSpec])[] = [
     { bootstrap: { restore: { s3: { bucket: 'xyz' }, file: 'x.db', toTime: 'latest' } } },
   ],
   ['spec.bootstrap.restore', { bootstrap: { restore: { backupName: 'x', toTime: 'latest' } } }],
-  ['spec.bootstrap', { bootstrap: { restore: { backupName: 'x' }, adoptVolumes: true } }],
   ['spec.bootstrap.takeover', { bootstrap: { takeover: { endpoints: [] } } }],
   [
     'spec.bootstrap.takeover',
-    { bootstrap: { takeover: { endpoints: ['http://a:2379'] }, adoptVolumes: true } },
+    { bootstrap: { takeover: { endpoints: ['http://a:2379'] }, restore: { backupName: 'x' } } },
   ],
   ['spec.bootstrap.takeover.endpoints[0]', { bootstrap: { takeover: { endpoints: ['a:2379'] } } }],
   ['spec.monitoring.podMonitor', { monitoring: { podMonitor: true } }],

@@ -476,7 +476,7 @@ export interface EtcdClusterSpec {
       readonly until?: string;
     };
   };
-  /** Initial data. Except for takeover, it is read only when the cluster is created. */
+  /** Initial data, in place of the volumes that a deleted EtcdCluster of this name has left. Except for takeover, it is read only when the cluster is created. */
   readonly bootstrap?: {
     /** What to start from: backupName, or s3, azure or volume with file or toTime. */
     readonly restore?: {
@@ -571,8 +571,6 @@ export interface EtcdClusterSpec {
       /** Keep the source's cluster version, so that its etcd can run on the data again. false takes effect after the handover, and is final. */
       readonly pinVersion?: boolean;
     };
-    /** Take over the volumes that a deleted EtcdCluster of this name has left, with their data. */
-    readonly adoptVolumes?: boolean;
   };
   /** Scraping of metrics. */
   readonly monitoring?: {

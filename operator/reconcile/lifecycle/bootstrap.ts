@@ -15,7 +15,7 @@ import { awaitLogin, awaitRoot } from '../users/auth.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
-import { adoptVolumes, noteKept } from './kept-volumes.ts';
+import { adoptVolumes, awaitAdopted } from './kept-volumes.ts';
 
 export function bootstrapCluster(view: ClusterView): Step | undefined {
   if (view.clusterId !== undefined) return undefined;
@@ -30,6 +30,7 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
     reportUsedVolume(view) ??
     awaitLogin(view) ??
     awaitRestored(view) ??
+    awaitAdopted(view) ??
     waitForSeed(view)
   );
 }
@@ -69,7 +70,7 @@ function createSeed(view: ClusterView): Step | undefined {
   const member = buildMember(context, name, { seed: true });
   const event = normal('MemberCreated', `${name} is the first member`);
   return {
-    actions: [{ kind: 'createMember', member, event }, ...noteKept(view)],
+    actions: [{ kind: 'createMember', member, event }],
     reason: 'Creating',
     message: `creating the first member, ${name}`,
   };

@@ -18,7 +18,7 @@ import { isOfCluster, isVouched } from '../view/identity.ts';
 import { hasOwner, isStaying } from '../view/ownership.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { keptVolumes } from './kept-volumes.ts';
+import { clusterOf, keptVolumes } from './kept-volumes.ts';
 
 /** Velero puts the name of the restore on everything it creates. */
 const LABEL_RESTORE = 'velero.io/restore-name';
@@ -248,8 +248,4 @@ function tokenOf({ spec }: Pod): string | undefined {
   return spec.containers[0].args
     .find((arg) => arg.startsWith(TOKEN_FLAG))
     ?.slice(TOKEN_FLAG.length);
-}
-
-function clusterOf({ metadata }: PersistentVolumeClaim): string | undefined {
-  return metadata.labels?.[LABEL_CLUSTER_UID];
 }

@@ -128,7 +128,7 @@ export function reclaimPrevious(view: ClusterView): readonly Action[] {
 
 /**
  * Labels the volumes of a deleted cluster before its EtcdMembers are removed, so that a later
- * bootstrap.adoptVolumes adopts those that hold its data. This excludes blank volumes, and includes
+ * cluster of its name adopts those that hold its data. This excludes blank volumes, and includes
  * the old volumes of an unfinished restore.
  */
 export function markForAdoption(view: ClusterView): readonly Action[] {

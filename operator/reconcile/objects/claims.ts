@@ -1,20 +1,29 @@
 // Reconciles the labels and annotations of volume claims, including claims that predate the current
 // spec.storage or were edited manually. Entries are added and updated but never removed, because
 // other tools may have set the same ones.
-import type { StringMap } from '../../api/meta.ts';
+import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
+import type { ObjectMeta, StringMap } from '../../api/meta.ts';
+import { memberOfClaim } from '../../api/names.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
-import { buildClaim } from '../../specs/pvc.ts';
-import type { ClusterView, MemberView } from '../view/view.ts';
+import { buildClaim, NOT_PRUNED } from '../../specs/pvc.ts';
+import type { ClusterView } from '../view/view.ts';
 
 export function markClaims(view: ClusterView): readonly Action[] {
-  return view.members.flatMap((member) =>
-    inChain(`marks of ${member.name}`, markClaim(view, member)),
-  );
+  return view.observed.claims.flatMap((claim) => {
+    const name = memberOfClaim(claim.metadata);
+    if (name === undefined || claim.metadata.deletionTimestamp !== undefined) return [];
+    const isUsed = view.members.some((member) => member.claim === claim);
+    // A released or kept volume may be the only copy of its data.
+    const unused = { annotations: { ...NOT_PRUNED, ...claim.metadata.annotations } };
+    const wanted = isUsed ? buildClaim(view.context, name).metadata : unused;
+    return inChain(`marks of ${name}`, markClaim(claim, wanted));
+  });
 }
 
-function markClaim({ context }: ClusterView, { name, claim }: MemberView): readonly Action[] {
-  if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return [];
-  const wanted = buildClaim(context, name).metadata;
+function markClaim(
+  claim: PersistentVolumeClaim,
+  wanted: Pick<ObjectMeta, 'labels' | 'annotations'>,
+): readonly Action[] {
   const labels = missing(wanted.labels, claim.metadata.labels);
   const annotations = missing(wanted.annotations, claim.metadata.annotations);
   const keys = Object.keys({ ...labels, ...annotations });

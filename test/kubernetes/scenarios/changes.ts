@@ -272,7 +272,7 @@ const adoption: Scenario = {
     await stage.delete();
     await isGone(stage);
     stage.oracle.forgetCluster();
-    await stage.create({ replicas: 3, bootstrap: { adoptVolumes: true } });
+    await stage.create({ replicas: 3 });
     const took = await stage.ready(3, 150_000);
     stage.giveBack(...voters);
     if (!same(stage.ids(), ids)) throw new Error('the members are others');

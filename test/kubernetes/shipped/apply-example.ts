@@ -41,7 +41,7 @@ async function prepare(space: Workspace, object: Json, all: readonly Json[]): Pr
   if (kind !== 'EtcdCluster') return { ...object, spec };
   return {
     ...object,
-    spec: await provideData(space, nameOf(object), fitted(spec, space.rig.isOurs)),
+    spec: await provideData(space, fitted(spec, space.rig.isOurs)),
   };
 }
 
@@ -126,15 +126,10 @@ function fitted(spec: Json, lacksRegistry: boolean): Json {
   };
 }
 
-/** Leaves the volumes, the backup or the archive that `spec.bootstrap` starts from. */
-async function provideData(space: Workspace, name: string, spec: Json): Promise<Json> {
+/** Leaves the backup or the archive that `spec.bootstrap` starts from. */
+async function provideData(space: Workspace, spec: Json): Promise<Json> {
   const { bootstrap, ...rest } = spec;
   if (!isJson(bootstrap)) return spec;
-  if (bootstrap['adoptVolumes'] === true) {
-    await startWithKey(space, name, rest);
-    await space.kubectl('delete', 'etcdcluster', name, '--timeout=3m');
-    return spec;
-  }
   const restore = recordAt(bootstrap, 'restore');
   const { s3 = await space.s3({ bucket: 'etcd-backups' }), backupName = 'saved' } = restore;
   const from = (found: Json): Json => ({

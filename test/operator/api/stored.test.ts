@@ -59,3 +59,11 @@ it('the operator never writes that default back', () => {
   const status = { observedGeneration: 3 };
   expect(decodeCluster({ ...raw, status }).status).toEqual(status);
 });
+
+it('a cluster that release 0.7.0 stored with bootstrap.adoptVolumes is valid', () => {
+  const spec = { replicas: 3, bootstrap: { adoptVolumes: true } };
+  const raw = { metadata: { name: 'a', uid: 'u' }, spec, status: { lastValidSpec: spec } };
+  const cluster = decodeCluster(raw);
+  expect(validateCluster(cluster)).toEqual([]);
+  expect(cluster.status?.lastValidSpec).toEqual({ replicas: 3, bootstrap: {} });
+});

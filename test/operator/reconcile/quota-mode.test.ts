@@ -18,7 +18,6 @@ function settled(spec) {
 
 it.each([
   [{}, ['in-use']],
-  [{ bootstrap: { adoptVolumes: true } }, ['in-use']],
   [{ options: { quotaMode: 'size' } }, []],
   [{ options: { extraArgs: ['--quota-mode=size'] } }, []],
 ])('a new cluster of %j has the variable %j', (spec, values) => {
@@ -27,8 +26,8 @@ it.each([
   expect(variables.map(({ value }) => value)).toEqual(values);
 });
 
-it('gives an empty cluster with adoptVolumes a fitting quota, and its volumes keep the mode', () => {
-  const spec = { storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } };
+it('gives an empty cluster a fitting quota, and its volumes keep the mode', () => {
+  const spec = { storage: { size: '1Gi' } };
   const { pods, claims } = settled(spec).observe(0);
   expect(pods[0].spec.containers[0].args).toContain(`--quota-backend-bytes=${2 ** 29}`);
   expect(defaultQuotaModeOf({ spec }, [], claims)).toBe('in-use');
@@ -42,9 +41,10 @@ it('gives no default to a cluster with data, and keeps one whose status is lost'
     defaultQuotaModeOf({ spec: {}, status: { clusterID: '1', defaultQuotaMode: 'in-use' } }, []),
     defaultQuotaModeOf({ spec: {} }, old),
     defaultQuotaModeOf({ spec: {}, status: { clusterID: '1' } }, []),
-    defaultQuotaModeOf({ spec: { bootstrap: { adoptVolumes: true } } }, [], old),
+    defaultQuotaModeOf({ spec: {} }, [], old),
+    defaultQuotaModeOf({ spec: { bootstrap: { restore: {} } } }, [], old),
     defaultQuotaModeOf({ spec: { bootstrap: { takeover: {} } } }, []),
-  ]).toEqual(['in-use', 'in-use', undefined, undefined, undefined, undefined]);
+  ]).toEqual(['in-use', 'in-use', undefined, undefined, undefined, 'in-use', undefined]);
 });
 
 it.each([

@@ -58,7 +58,6 @@ it.each<[EtcdClusterSpec, string | undefined]>([
   [{ storage: { size: '3Gi' } }, undefined],
   [{ storage: { size: '1Gi' }, options: { quotaBackendBytes: '1Gi' } }, '1Gi'],
   [{ storage: { size: '1Gi' }, pod: { env: [{ name: 'ETCD_QUOTA_BACKEND_BYTES' }] } }, undefined],
-  [{ storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } }, '512Mi'],
 ])('a new cluster of %j has the quota %s', (spec, quota) => {
   const { cluster } = new World(spec, new Prng(1)).observe(0) as Observed;
   expect(grownSpec(cluster).options.quotaBackendBytes).toBe(quota);
@@ -118,7 +117,7 @@ it('names a full disk and grows it without a quorum, and no other crash', () => 
 });
 
 it('a cluster that adopts volumes keeps the default of etcd, since their data may need it', () => {
-  const spec = { replicas: 1, storage: { size: '1Gi' }, bootstrap: { adoptVolumes: true } };
+  const spec = { replicas: 1, storage: { size: '1Gi' } };
   const earlier = new World(spec, new Prng(1));
   settle(earlier, []);
   const world = new World(spec, new Prng(1));

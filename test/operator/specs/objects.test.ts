@@ -23,7 +23,7 @@ import { buildMember } from '../../../operator/specs/member.ts';
 import { buildMemberService } from '../../../operator/specs/member-service.ts';
 import { buildBudget } from '../../../operator/specs/pdb.ts';
 import { buildPod, configHash } from '../../../operator/specs/pod.ts';
-import { buildClaim } from '../../../operator/specs/pvc.ts';
+import { buildClaim, NOT_PRUNED } from '../../../operator/specs/pvc.ts';
 import { environmentName, FLAGS } from '../../../server/config/flag-values.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';
 
@@ -312,7 +312,10 @@ describe('an upgrade of the operator', () => {
       ({ metadata }) => metadata.annotations?.['etcd-ts.io/applied-hash'],
     );
     expect(hashes).toEqual(['e3d45c3526211034', '23381e048fd89d6e']);
-    expect(fingerprint(buildClaim(context(), 'main-aaaaa'))).toBe('d3ddb1567b8e9590');
+    // Annotations are added to the claims that exist.
+    const { metadata, ...claim } = buildClaim(context(), 'main-aaaaa');
+    const { annotations: _, ...rest } = metadata;
+    expect(fingerprint({ ...claim, metadata: rest })).toBe('d3ddb1567b8e9590');
   });
 });
 
@@ -390,7 +393,7 @@ describe('the other objects', () => {
     const labels = { team: 'a', 'etcd-ts.io/member': 'other' };
     const { metadata } = buildClaim(context({ storage: { labels, annotations: { b: 'c' } } }), 'm');
     expect(metadata.labels).toMatchObject({ team: 'a', 'etcd-ts.io/member': 'm' });
-    expect(metadata.annotations).toEqual({ b: 'c' });
+    expect(metadata.annotations).toEqual({ ...NOT_PRUNED, b: 'c' });
   });
 
   it('a claim has no owner and says whose it is', () => {

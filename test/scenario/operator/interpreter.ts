@@ -319,11 +319,9 @@ export class Interpreter {
   }
 
   #applyAgain(words: Words): void {
-    const { api, etcd, nowMs } = this.#world;
+    const { api, nowMs } = this.#world;
     // The garbage collector has taken what the earlier one owned.
     api.services.clear();
-    // For the model a new cluster would lose the writes of the old one.
-    etcd.acknowledged = 0;
     api.createCluster(edited(BASE, words), nowMs);
   }
 
@@ -425,8 +423,6 @@ function change(spec: EtcdClusterSpec, key: string, value: string): EtcdClusterS
     }
     case 'volumeLabel':
       return { storage: { ...spec.storage, labels: { tier: value } } };
-    case 'adoptVolumes':
-      return { bootstrap: { adoptVolumes: value === 'true' } };
     case 'class':
       return { storage: { ...spec.storage, storageClassName: value } };
     case 'size':
