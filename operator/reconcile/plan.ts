@@ -23,6 +23,7 @@ import { nodeWaitBlocker } from './checks/preflight.ts';
 import { CONCERNS } from './concerns.ts';
 import { deleteCluster, isOrphaning } from './lifecycle/deletion.ts';
 import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
+import { recordPlainPeers, withKeptPeerScheme } from './lifecycle/kept-volumes.ts';
 import { answerRecoveryRequest } from './lifecycle/recovery.ts';
 import { reconcileRestoreObjects } from './lifecycle/restore-fetch.ts';
 import { hibernatedForRestore } from './lifecycle/restore-in-place.ts';
@@ -86,7 +87,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
     endsStreamsByDefault: endsStreamsByDefault({ ...observed, pods }),
     defaultQuotaMode: defaultQuotaModeOf(cluster, pods, observed.claims),
   };
-  const view = buildView(observed, context, nowMs);
+  const view = buildView(observed, withKeptPeerScheme(context, observed), nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);
   const wanted = withoutDuplicates([...upkeep, ...inChain('step', decided.actions), ...last]);
   assertInvariants(view, decided, wanted);
@@ -132,6 +133,8 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
   if (deletion !== undefined) return onlyStep(deletion);
   const { invalidSpec } = view.observed;
   if (invalidSpec?.fallback === 'none') return onlyStep(idle('InvalidSpec', invalidSpec.problems));
+  const plainPeers = recordPlainPeers(view);
+  if (plainPeers !== undefined) return onlyStep(plainPeers);
   if (cluster.metadata.finalizers?.includes(CLUSTER_FINALIZER) !== true)
     return onlyStep(addFinalizer());
   const earlier = settleEarlier(view);

@@ -10,6 +10,7 @@ import { formatTime } from '../api/time.ts';
 import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
 import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
+import { withKeptSwitch } from './lifecycle/kept-volumes.ts';
 import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
 import { continuedPods } from './view/ownership.ts';
 import { withSourceList } from './view/source.ts';
@@ -18,12 +19,13 @@ export function prepare(seen: Observed, nowMs: number): Observed {
   const valid = seen.invalidSpec === undefined ? withValidSpec(seen.cluster) : seen;
   const status = withGrownSizes(withQuotaOfPods(valid.cluster, seen), seen, nowMs);
   const timely = status === undefined ? {} : { status: withoutFutureTimes(status, nowMs) };
-  return withoutRestoredMembers({
+  const observed = withoutRestoredMembers({
     ...withSourceList(seen),
     ...valid,
     cluster: { ...valid.cluster, ...timely },
     outcomes: withoutFutureOutcomes(seen.outcomes, nowMs),
   });
+  return withKeptSwitch(observed, nowMs);
 }
 
 /** A cluster whose status was lost looks new, but has data. It keeps the quota that it has. */

@@ -2,9 +2,10 @@
 // the CRD or the whole chart must not delete data. The planner deletes claims according to the
 // retention policy.
 import type { PersistentVolumeClaim } from '../api/kube-objects.ts';
-import { clusterLabels, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../api/labels.ts';
+import { ANNOTATION_SCHEMES, clusterLabels, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../api/labels.ts';
 import type { StringMap } from '../api/meta.ts';
 import { claimName } from '../api/names.ts';
+import { SURFACES } from '../api/tls.ts';
 import type { ClusterContext } from './context.ts';
 
 /**
@@ -15,6 +16,20 @@ export const NOT_PRUNED: StringMap = {
   'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
   'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
 };
+
+/** A port accepts both schemes while TLS is being turned on or off. */
+export const SCHEMES = ['http', 'https', 'both'] as const;
+export type Scheme = (typeof SCHEMES)[number];
+
+/** Outlives the status, for a later cluster that adopts the volume. */
+function schemeMarks({ encrypted, opened }: ClusterContext): StringMap {
+  return Object.fromEntries(
+    SURFACES.map((port) => {
+      const scheme = encrypted.includes(port) ? 'https' : 'http';
+      return [ANNOTATION_SCHEMES[port], opened.includes(port) ? 'both' : scheme];
+    }),
+  );
+}
 
 export function buildClaim(context: ClusterContext, member: string): PersistentVolumeClaim {
   const { size, storageClassName, labels, annotations } = context.spec.storage;
@@ -31,7 +46,7 @@ export function buildClaim(context: ClusterContext, member: string): PersistentV
         // Distinguishes this cluster's volumes from those of an earlier cluster with the same name.
         [LABEL_CLUSTER_UID]: context.uid,
       },
-      annotations: { ...NOT_PRUNED, ...annotations },
+      annotations: { ...NOT_PRUNED, ...annotations, ...schemeMarks(context) },
     },
     spec: {
       accessModes: ['ReadWriteOnce'],

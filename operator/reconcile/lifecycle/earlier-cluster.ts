@@ -88,7 +88,7 @@ function hasStarted({ members, clusterId, list }: ClusterView): boolean {
 function volumesOf(view: ClusterView, { pods, members }: Found): readonly PersistentVolumeClaim[] {
   const names = new Set([...pods, ...members].map(({ metadata }) => claimName(metadata.name)));
   const restore = view.cluster.metadata.labels?.[LABEL_RESTORE];
-  const kept = keptVolumes(view);
+  const kept = keptVolumes(view.observed);
   const named = kept.filter(({ metadata }) => names.has(metadata.name));
   const restored = kept.filter(
     ({ metadata }) => restore !== undefined && metadata.labels?.[LABEL_RESTORE] === restore,
@@ -156,7 +156,7 @@ function adopt(view: ClusterView, found: Found, volumes: readonly PersistentVolu
 export function adoptLate(view: ClusterView): readonly Action[] {
   const { strayPods = [], strayMembers = [] } = view.observed;
   const pods = strayPods.filter((pod) => isStaying(pod) && isMemberPod(view, pod));
-  const volumes = keptVolumes(view).filter(({ metadata }) =>
+  const volumes = keptVolumes(view.observed).filter(({ metadata }) =>
     view.members.some(
       ({ name, object: { spec, status } }) =>
         name === memberOfClaim(metadata) && spec.adopted && status?.volumeUID === undefined,

@@ -8,6 +8,8 @@ import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildClaim, NOT_PRUNED } from '../../specs/pvc.ts';
 import type { ClusterView } from '../view/view.ts';
 
+type Marks = Pick<ObjectMeta, 'labels' | 'annotations'>;
+
 export function markClaims(view: ClusterView): readonly Action[] {
   return view.observed.claims.flatMap((claim) => {
     const name = memberOfClaim(claim.metadata);
@@ -15,14 +17,22 @@ export function markClaims(view: ClusterView): readonly Action[] {
     const isUsed = view.members.some((member) => member.claim === claim);
     // A released or kept volume may be the only copy of its data.
     const unused = { annotations: { ...NOT_PRUNED, ...claim.metadata.annotations } };
-    const wanted = isUsed ? buildClaim(view.context, name).metadata : unused;
+    const wanted = isUsed ? marksOfUsed(view, name) : unused;
     return inChain(`marks of ${name}`, markClaim(claim, wanted));
   });
 }
 
+/** Until its cluster has an ID, the schemes of an adopted member may be a wrong guess. */
+function marksOfUsed({ context, clusterId, members }: ClusterView, name: string): Marks {
+  const { metadata } = buildClaim(context, name);
+  const isGuess = clusterId === undefined && members.some(({ object }) => object.spec.adopted);
+  const annotations = { ...NOT_PRUNED, ...context.spec.storage.annotations };
+  return isGuess ? { ...metadata, annotations } : metadata;
+}
+
 function markClaim(
   claim: PersistentVolumeClaim,
-  wanted: Pick<ObjectMeta, 'labels' | 'annotations'>,
+  wanted: Marks,
 ): readonly Action[] {
   const labels = missing(wanted.labels, claim.metadata.labels);
   const annotations = missing(wanted.annotations, claim.metadata.annotations);

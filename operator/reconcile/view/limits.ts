@@ -200,3 +200,6 @@ export const LAST_NODE_WAIT_FACTOR = 3;
 
 /** Time until a condition that cannot be refreshed turns Unknown. It covers two late responses. */
 export const CONDITION_AGE_MS_MAX = 30_000;
+
+/** Time for members on adopted volumes to start, before the status mentions deleting their data. */
+export const ADOPTED_START_MS = 120_000;
