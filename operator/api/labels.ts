@@ -60,11 +60,9 @@ export const ANNOTATION_SWAP_BACK = 'etcd-ts.io/swap-back';
 export const ANNOTATION_EXPECT_EMPTY = 'etcd-ts.io/expect-empty';
 /** On an adopted claim: the UID of the deleted EtcdCluster that left it. */
 export const ANNOTATION_ADOPTED_FROM = 'etcd-ts.io/adopted-from';
-/** On a claim: the URL schemes that its member accepts on each port. */
-export const ANNOTATION_SCHEMES = {
-  client: 'etcd-ts.io/client-scheme',
-  peer: 'etcd-ts.io/peer-scheme',
-} as const;
+/** On a claim: the URL schemes that its member accepts from clients, and from peers. */
+export const ANNOTATION_CLIENT_SCHEME = 'etcd-ts.io/client-scheme';
+export const ANNOTATION_PEER_SCHEME = 'etcd-ts.io/peer-scheme';
 /** On a claim whose contents a restore in place has written and verified. */
 export const ANNOTATION_RESTORED = 'etcd-ts.io/restored';
 /** On a Pod that restores a backup: the UID of the volume that it fills. */

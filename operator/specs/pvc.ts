@@ -2,10 +2,16 @@
 // the CRD or the whole chart must not delete data. The planner deletes claims according to the
 // retention policy.
 import type { PersistentVolumeClaim } from '../api/kube-objects.ts';
-import { ANNOTATION_SCHEMES, clusterLabels, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../api/labels.ts';
+import {
+  ANNOTATION_CLIENT_SCHEME,
+  ANNOTATION_PEER_SCHEME,
+  clusterLabels,
+  LABEL_CLUSTER_UID,
+  LABEL_MEMBER,
+} from '../api/labels.ts';
 import type { StringMap } from '../api/meta.ts';
 import { claimName } from '../api/names.ts';
-import { SURFACES } from '../api/tls.ts';
+import { SURFACES, type Surface } from '../api/tls.ts';
 import type { ClusterContext } from './context.ts';
 
 /**
@@ -21,12 +27,17 @@ export const NOT_PRUNED: StringMap = {
 export const SCHEMES = ['http', 'https', 'both'] as const;
 export type Scheme = (typeof SCHEMES)[number];
 
+export const SCHEME_MARKS: Readonly<Record<Surface, string>> = {
+  client: ANNOTATION_CLIENT_SCHEME,
+  peer: ANNOTATION_PEER_SCHEME,
+};
+
 /** Outlives the status, for a later cluster that adopts the volume. */
 function schemeMarks({ encrypted, opened }: ClusterContext): StringMap {
   return Object.fromEntries(
     SURFACES.map((port) => {
       const scheme = encrypted.includes(port) ? 'https' : 'http';
-      return [ANNOTATION_SCHEMES[port], opened.includes(port) ? 'both' : scheme];
+      return [SCHEME_MARKS[port], opened.includes(port) ? 'both' : scheme];
     }),
   );
 }

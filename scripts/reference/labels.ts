@@ -89,6 +89,14 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'PersistentVolumeClaim',
     'The UID of the deleted EtcdCluster that left it.',
   ],
+  ANNOTATION_CLIENT_SCHEME: [
+    'PersistentVolumeClaim',
+    'What its member accepts from clients: `http`, `https` or `both`.',
+  ],
+  ANNOTATION_PEER_SCHEME: [
+    'PersistentVolumeClaim',
+    'The same for peers. A cluster that adopts the volume starts with it.',
+  ],
   ANNOTATION_RESTORED: [
     'PersistentVolumeClaim',
     'A restore in place has written and verified its contents.',

@@ -6,10 +6,11 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
-import { encryptionOf, type Surface, wantedEncryption } from '../../operator/api/tls.ts';
+import { wantedEncryption } from '../../operator/api/tls.ts';
 import { seedsOr } from '../support/seeds.ts';
-import { memberOf, Violation } from './etcd-model.ts';
+import { Violation } from './etcd-model.ts';
 import { reconcile, settle } from './history.ts';
+import { checkCalls } from './schemes.ts';
 import { World } from './world.ts';
 
 const ROUNDS = 150;
@@ -30,30 +31,6 @@ function deletePod(world: World, prng: Prng): string {
   if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return 'nothing';
   world.deletePod(pod);
   return `Pod ${pod.metadata.name} deleted`;
-}
-
-/** Whether a member that runs takes such calls. */
-function takes({ api }: World, name: string, port: Surface, scheme: string): boolean {
-  const args = api.pods.get(name)?.spec.containers[0]?.args ?? [];
-  const urls = args.find((arg) => arg.startsWith(`--listen-${port}-urls=`)) ?? '';
-  return urls
-    .slice(urls.indexOf('=') + 1)
-    .split(',')
-    .some((url) => url.startsWith(`${scheme}:`));
-}
-
-function checkCalls(world: World): void {
-  const { api, etcd } = world;
-  for (const entry of etcd.list) {
-    const name = memberOf(entry) ?? '';
-    if (!etcd.processes.has(name)) continue;
-    for (const url of entry.peerUrls) {
-      if (takes(world, name, 'peer', new URL(url).protocol.slice(0, -1))) continue;
-      throw new Violation(`${name} is listed with ${url} and does not take that`);
-    }
-    const scheme = api.cluster && encryptionOf(api.cluster).includes('client') ? 'https' : 'http';
-    if (!takes(world, name, 'client', scheme)) throw new Violation(`${name} has no ${scheme}`);
-  }
 }
 
 function play(seed: number): readonly string[] {

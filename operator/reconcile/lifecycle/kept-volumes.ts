@@ -4,19 +4,14 @@
 // The data holds the members' peer URLs, so they start with the peer scheme that the claims record,
 // and encryption.ts then changes it to that of the spec.
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
-import {
-  ANNOTATION_ADOPTED_FROM,
-  ANNOTATION_SCHEMES,
-  LABEL_CLUSTER_UID,
-  LABEL_RELEASED,
-} from '../../api/labels.ts';
+import { ANNOTATION_ADOPTED_FROM, LABEL_CLUSTER_UID, LABEL_RELEASED } from '../../api/labels.ts';
 import { memberOfClaim } from '../../api/names.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { hasStarted, SURFACES, type Surface } from '../../api/tls.ts';
 import { type Action, normal } from '../../model/action.ts';
 import type { Observed } from '../../model/observed.ts';
 import type { ClusterContext } from '../../specs/context.ts';
-import { SCHEMES, type Scheme } from '../../specs/pvc.ts';
+import { SCHEME_MARKS, SCHEMES, type Scheme } from '../../specs/pvc.ts';
 import { ADOPTED_START_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
@@ -51,11 +46,11 @@ export function keptSchemes(observed: Observed): Record<Surface, Scheme | undefi
  * be written down before that section is filled in.
  */
 export function recordPlainPeers({ observed, cluster }: ClusterView): Step | undefined {
-  const kept = cluster.spec.tls?.peer === undefined ? adoptable(observed) : [];
-  if (kept.length === 0 || schemeOf(kept, 'peer') !== undefined) return undefined;
-  const annotations = { [ANNOTATION_SCHEMES.peer]: 'http' };
-  const actions = kept.map(({ metadata: { name, uid = '' } }): Action => {
-    const event = normal('VolumeMarked', `set ${ANNOTATION_SCHEMES.peer} of ${name}`);
+  const ran = keptSchemes(observed);
+  if (ran === undefined || (ran.peer ?? cluster.spec.tls?.peer) !== undefined) return undefined;
+  const annotations = { [SCHEME_MARKS.peer]: 'http' };
+  const actions = adoptable(observed).map(({ metadata: { name, uid = '' } }): Action => {
+    const event = normal('VolumeMarked', `set ${SCHEME_MARKS.peer} of ${name}`);
     return { kind: 'labelClaim', name, uid, labels: {}, annotations, event };
   });
   return { actions, reason: 'Creating', message: 'found the volumes of an earlier cluster' };
@@ -119,7 +114,7 @@ export function awaitAdopted(view: ClusterView): Step | undefined {
   const other = context.encrypted.includes('peer') ? 'http' : 'https';
   const message =
     `waiting for ${withSymptom(view, member)}. The earlier cluster of this name needs a majority of its volumes, and the version that it had. ` +
-    `If its peers used ${other}, delete this EtcdCluster, run "kubectl annotate --overwrite ${claims} ${ANNOTATION_SCHEMES.peer}=${other}", and apply it again. ` +
+    `If its peers used ${other}, delete this EtcdCluster, run "kubectl annotate --overwrite ${claims} ${SCHEME_MARKS.peer}=${other}", and apply it again. ` +
     `To start empty instead, delete this EtcdCluster, then the volumes (kubectl delete ${claims})`;
   return { actions: [], reason: 'Creating', message };
 }
@@ -152,7 +147,7 @@ function peerSchemeToStart(observed: Observed): Scheme | undefined {
 /** The claims differ if their cluster was deleted while they were being marked. */
 function schemeOf(claims: Claims, port: Surface): Scheme | undefined {
   const recorded = SCHEMES.filter((scheme) =>
-    claims.some(({ metadata }) => metadata.annotations?.[ANNOTATION_SCHEMES[port]] === scheme),
+    claims.some(({ metadata }) => metadata.annotations?.[SCHEME_MARKS[port]] === scheme),
   );
   return recorded.length > 1 ? 'both' : recorded[0];
 }

@@ -30,10 +30,7 @@ function marksOfUsed({ context, clusterId, members }: ClusterView, name: string)
   return isGuess ? { ...metadata, annotations } : metadata;
 }
 
-function markClaim(
-  claim: PersistentVolumeClaim,
-  wanted: Marks,
-): readonly Action[] {
+function markClaim(claim: PersistentVolumeClaim, wanted: Marks): readonly Action[] {
   const labels = missing(wanted.labels, claim.metadata.labels);
   const annotations = missing(wanted.annotations, claim.metadata.annotations);
   const keys = Object.keys({ ...labels, ...annotations });

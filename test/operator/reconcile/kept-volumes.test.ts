@@ -34,7 +34,11 @@ function keptBy(uid: string, creationTimestamp = '2026-01-01T00:00:00Z', more = 
     [LABEL_CLUSTER_UID]: uid,
     ...more,
   };
-  return { ...TEMPLATE, metadata: { name: `data-${member}`, uid, labels, creationTimestamp } };
+  const annotations = { 'etcd-ts.io/peer-scheme': 'http' };
+  return {
+    ...TEMPLATE,
+    metadata: { name: `data-${member}`, uid, labels, annotations, creationTimestamp },
+  };
 }
 
 function planned(world: World, claims, status = world.api.cluster.status) {

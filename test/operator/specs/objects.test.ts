@@ -393,7 +393,12 @@ describe('the other objects', () => {
     const labels = { team: 'a', 'etcd-ts.io/member': 'other' };
     const { metadata } = buildClaim(context({ storage: { labels, annotations: { b: 'c' } } }), 'm');
     expect(metadata.labels).toMatchObject({ team: 'a', 'etcd-ts.io/member': 'm' });
-    expect(metadata.annotations).toEqual({ ...NOT_PRUNED, b: 'c' });
+    expect(metadata.annotations).toEqual({
+      ...NOT_PRUNED,
+      b: 'c',
+      'etcd-ts.io/client-scheme': 'http',
+      'etcd-ts.io/peer-scheme': 'http',
+    });
   });
 
   it('a claim has no owner and says whose it is', () => {
