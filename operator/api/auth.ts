@@ -1,12 +1,12 @@
 // Names the etcd users that the operator manages itself, and the Secrets with their passwords.
 //
-// With client certificates that it issues or requests, the operator calls as root. Otherwise it has
-// its own user, so that changing root's password does not affect it.
+// With client certificates that it issues or requests, the operator calls as root. It always has its
+// own user too, so that neither a new password of root nor a change of spec.tls locks it out.
 
 import { DEFAULTS } from './defaults.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import { isTakingOver, sourceRootOf } from './takeover.ts';
-import { encryptionOf } from './tls.ts';
+import { callerSecretOf, encryptionOf, tlsSecretNames } from './tls.ts';
 
 export const ROOT = 'root';
 export const OPERATOR_USER = 'etcd-ts-operator';
@@ -41,7 +41,7 @@ export function adminsOf(cluster: EtcdCluster): readonly Admin[] {
   const secret = isGuest ? sourceRootOf(cluster) : cluster.spec.auth?.rootSecretRef?.name;
   const own = { user: OPERATOR_USER, secret: operatorSecretName(cluster.metadata.name) };
   const root = { user: ROOT, ...(secret === undefined ? {} : { secret }) };
-  if (callsAsRoot(cluster) || isGuest) return [root];
+  if (isGuest) return [root];
   return keepsTokens(cluster) ? [root, own] : [own, root];
 }
 
@@ -63,8 +63,10 @@ export function usesCommonName(cluster: EtcdCluster): boolean {
 
 /** True if members authenticate the operator as root by its client certificate. */
 export function callsAsRoot(cluster: EtcdCluster): boolean {
-  const client = cluster.spec.tls?.client;
-  // A user-supplied Secret holds the members' certificate, which names no etcd user.
-  const isRoot = client?.auto === true || client?.certManager !== undefined;
-  return isRoot && usesCommonName(cluster);
+  return hasRootCertificate(cluster) && usesCommonName(cluster);
+}
+
+/** A user-supplied Secret holds the members' certificate, which names no etcd user. */
+export function hasRootCertificate(cluster: EtcdCluster): boolean {
+  return callerSecretOf(cluster) === tlsSecretNames(cluster.metadata.name).client;
 }

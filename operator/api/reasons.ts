@@ -194,6 +194,8 @@ export const CONDITION_REASONS = {
   PolicyApiMissing: 'The API server does not have policy/v1: drains are not blocked.',
   // Secured
   CertificatesValid: 'Every certificate exists, is valid, and is renewed in time. Nothing to do.',
+  PortOpen:
+    'A port uses plain text, or serves clients without any credential. The cluster stays Ready. Give clients their files, then run the command in the message.',
   PlainTextAccepted:
     'TLS is being turned on or off, and a port accepts both. The message says what delays the change: switch these clients to the new scheme.',
   CertificatesPending:
@@ -221,6 +223,8 @@ export const CONDITION_REASONS = {
     'Members require authentication, but spec.auth does not enable it: someone ran "etcdctl auth enable", or the data was restored with its users. Set auth.enabled, and auth.rootSecretRef to a Secret with the current password of root.',
   LoginRefused:
     "Members reject the operator's password and that of root in auth.rootSecretRef. Put the current password of root there; it can be changed afterwards.",
+  RootHasNoPassword:
+    'Root was added without a password, so auth.rootSecretRef has no effect. Remove that field, or disable authentication and enable it again. The operator keeps its access.',
   RootSecretMissing:
     'There is no Secret with the name in auth.rootSecretRef. Create it with password; it is found within seconds.',
   RootSecretInvalid: 'The password of root cannot be used; the message says why.',

@@ -1,6 +1,6 @@
 // Decides when to query a cluster's users, and how the operator authenticates to its members.
 
-import { adminsOf, callsAsRoot, hasAuth, ROOT } from '../api/auth.ts';
+import { adminsOf, callsAsRoot, hasAuth, hasRootCertificate, ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { clientUrl, type MemberPlace } from '../api/names.ts';
 import { isTakingOver, sourceRootOf, sourceTlsOf, takeoverSpecOf } from '../api/takeover.ts';
@@ -40,6 +40,7 @@ export function loginOf({ cluster, members, pods }: ObservedObjects): MemberLogi
     // and that user could then log in, but not grant itself its role.
     secrets: [...new Set([...sourceLoginOf(cluster).secrets, ...own])],
     isCertified: callsAsRoot(cluster),
+    hasRootCertificate: hasRootCertificate(cluster),
   };
 }
 

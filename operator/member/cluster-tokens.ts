@@ -90,8 +90,8 @@ export class ClusterTokens implements TokenSource {
         refusal = error;
       }
     }
-    // Without any password, call anonymously and let the member decide.
-    if (refusal === undefined) return undefined;
+    // Without any password, or with root's certificate, call without a token: the member decides.
+    if (refusal === undefined || this.way.login.hasRootCertificate === true) return undefined;
     throw refusal;
   }
 }

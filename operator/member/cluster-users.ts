@@ -1,10 +1,12 @@
 // Reads and changes users and roles through etcd's Auth service. Every read and change costs a log
 // entry, so results are cached for a while.
 
+import { randomUUID } from 'node:crypto';
 import type { RolePermission } from '../../client/auth.ts';
 import type { EtcdClient } from '../../client/client.ts';
 import type { CallOptions } from '../../client/method.ts';
 import type { TlsOptions } from '../../client/tls.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type {
   Access,
   Account,
@@ -100,7 +102,7 @@ export class ClusterUsers {
         }
       });
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
+      const problem = messageOf(error);
       if (!REFUSALS.includes(codeOf(error))) return { kind: 'unknown', message: problem };
       return { kind: 'known', isEnabled, accounts: found, problem };
     }
@@ -173,7 +175,7 @@ export class ClusterUsers {
     return {
       ...(found === undefined ? {} : { roles: found.roles }),
       ...(permissions === undefined ? {} : { permissions }),
-      ...(canTry ? { isLetIn: await isLetIn(way, { ...password, user }) } : {}),
+      ...(canTry ? await tryPassword(way, { ...password, user }) : {}),
     };
   }
 
@@ -193,7 +195,7 @@ export class ClusterUsers {
         await auth.userAdd(change.user, this.#textOf(change.secret), options);
         return;
       case 'userPassword':
-        await auth.userChangePassword(change.user, this.#textOf(change.secret) ?? '', options);
+        await auth.userChangePassword(change.user, this.#textOf(change.secret), options);
         return;
       case 'userDelete':
         await auth.userDelete(change.user, options);
@@ -231,9 +233,12 @@ export class ClusterUsers {
     }
   }
 
-  /** Undefined for a user without a password. */
-  #textOf(secret: string | undefined): string | undefined {
-    if (secret === undefined) return undefined;
+  /**
+   * A user who logs in by certificate gets a password that nobody knows. etcd: one that was added
+   * without a password can never get one.
+   */
+  #textOf(secret: string | undefined): string {
+    if (secret === undefined) return randomUUID();
     const found = this.#passwordOf(secret);
     if (found === undefined) throw new Error(`the Secret ${secret} has no password to use`);
     return found.password;
@@ -269,12 +274,15 @@ async function isAuthEnabled(way: Way, signal: AbortSignal): Promise<boolean> {
   }
 }
 
-async function isLetIn(way: Way, password: Password): Promise<boolean> {
+async function tryPassword(way: Way, password: Password): Promise<SeenAccount> {
   try {
     await logIn(way, password);
-    return true;
+    return { isLetIn: true };
   } catch (error) {
-    if (isRefusal(error)) return false;
+    if (codeOf(error) === 'noPasswordUser') return { isLetIn: false, hasNoPassword: true };
+    if (isRefusal(error)) return { isLetIn: false };
+    // Members that only check tokens have accepted the password before they fail to sign one.
+    if (messageOf(error).includes('verify-only key')) return { isLetIn: true };
     throw error;
   }
 }

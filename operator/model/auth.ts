@@ -46,6 +46,8 @@ export interface SeenAccount {
   readonly roles?: readonly string[];
   /** Whether its password is accepted; undefined if it cannot be tested or none is needed. */
   readonly isLetIn?: boolean;
+  /** It was added without a password, and etcd ignores a new one. */
+  readonly hasNoPassword?: true;
   /** The permissions of its dedicated role; undefined if the role does not exist. */
   readonly permissions?: readonly Permission[];
 }

@@ -38,6 +38,8 @@ export interface MemberLogin {
   readonly secrets: readonly string[];
   /** The client certificate identifies the caller. A password is tried only if it is refused. */
   readonly isCertified: boolean;
+  /** Members may take the certificate for root even if the spec has just changed that. */
+  readonly hasRootCertificate?: boolean;
   /** Set if `urls` are those of a takeover's source, which has its own certificate Secret. */
   readonly source?: { readonly secret?: string };
 }

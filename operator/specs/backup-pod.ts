@@ -1,6 +1,6 @@
 // Builds the Pods that run etcd-ts-backup once to save or delete a backup. They are not Jobs,
 // because the planner handles failures and retries (reconcile).
-import { adminsOf } from '../api/auth.ts';
+import { adminsOf, callsAsRoot } from '../api/auth.ts';
 import { backupFile, type EtcdBackup } from '../api/etcd-backup.ts';
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
 import { shortSuffix } from '../api/hash.ts';
@@ -67,7 +67,7 @@ export function buildSaveAgent({ backup, cluster, attempt, image }: SaveRequest)
 /** The credentials for the snapshot request, if members require a password. */
 function loginOf(cluster: EtcdCluster): readonly PassedOn[] {
   const [admin] = adminsOf(cluster);
-  if (admin?.secret === undefined) return [];
+  if (admin?.secret === undefined || callsAsRoot(cluster)) return [];
   const password = { secretKeyRef: { name: admin.secret, key: 'password' } };
   return [
     { name: 'ETCDCTL_USER', value: admin.user },

@@ -29,6 +29,7 @@ import { fromBackup, sourceOf } from '../backups/restore.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
 import { fallbackContext, formerContext } from '../checks/last-valid.ts';
 import { checkPod, evaluateDryRun, isDryRunOutdated } from '../checks/pod-dry-run.ts';
+import { isAwaitingUsers } from '../users/auth.ts';
 import { authoritiesMark } from '../view/authorities.ts';
 import { isFenced } from '../view/fencing.ts';
 import { REFUSALS_BEFORE_FALLBACK } from '../view/limits.ts';
@@ -259,7 +260,8 @@ function roleOf(view: ClusterView, { listed, isForeign }: MemberView): MemberRol
   if (isForeign) return 'none';
   if (view.list === undefined || view.clusterId === undefined) return undefined;
   if (listed === undefined) return 'none';
-  return listed.isLearner ? 'learner' : 'voter';
+  if (listed.isLearner) return 'learner';
+  return isAwaitingUsers(view) ? 'none' : 'voter';
 }
 
 function updatePod(view: ClusterView, member: MemberView, pod: Pod): readonly Action[] {

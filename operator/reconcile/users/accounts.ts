@@ -11,6 +11,11 @@ export function callsFor(
   seen: SeenAccount,
 ): readonly AuthCall[] {
   const password = secret === undefined ? {} : { secret };
+  if (seen.hasNoPassword === true) {
+    const { permissions } = seen;
+    const added = callsFor({ user, role, ...password }, { ...(permissions && { permissions }) });
+    return [{ call: 'userDelete', user }, ...added];
+  }
   const isNew = seen.roles === undefined;
   // Set a password that cannot be verified, which is always the case before authentication is
   // enabled.

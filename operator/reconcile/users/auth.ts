@@ -17,7 +17,7 @@ import {
 } from '../../api/auth.ts';
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
-import { ANNOTATION_END_REVOKED_STREAMS, clusterLabels } from '../../api/labels.ts';
+import { ANNOTATION_END_REVOKED_STREAMS, clusterLabels, LABEL_ROLE } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
@@ -43,7 +43,7 @@ export function reconcileAuth(view: ClusterView): readonly Action[] {
   const secrets = keepOperatorSecret(view);
   if (secrets.length > 0) return secrets;
   if (auth?.kind !== 'known' || auth.problem !== undefined) return [];
-  const calls = wantsAuth(cluster) ? callsToKeep(view, auth) : callsToEnd(auth);
+  const calls = wantsAuth(cluster) ? callsToKeep(view, auth) : callsToEnd(view, auth);
   return inChain('auth', calls.map(actionOf));
 }
 
@@ -93,6 +93,8 @@ function callsToKeep(
       if (!isEnabled) return [];
       continue;
     }
+    // etcd refuses to delete root while authentication is enabled.
+    if (user === ROOT && accounts.get(ROOT)?.hasNoPassword === true) continue;
     const from = secret === undefined ? {} : { secret: `${context.namespace}/${secret}` };
     // The root role is read only once, together with the root user.
     const { permissions } = accounts.get(ROOT) ?? {};
@@ -115,8 +117,16 @@ function isOwn(login: ObservedLogin | undefined): boolean {
   return login?.kind === 'present' && login.isOwn;
 }
 
-function callsToEnd({ isEnabled }: ObservedAuth & { readonly kind: 'known' }): readonly AuthCall[] {
-  return isEnabled ? [{ call: 'disable' }] : [];
+/** Disabling authentication is the only chance to add a root without a password anew. */
+function callsToEnd(
+  { cluster, context }: ClusterView,
+  { isEnabled, accounts }: ObservedAuth & { readonly kind: 'known' },
+): readonly AuthCall[] {
+  if (!isEnabled) return [];
+  const root = accounts.get(ROOT);
+  const secret = `${context.namespace}/${cluster.spec.auth?.rootSecretRef?.name}`;
+  const anew = root?.hasNoPassword ? callsFor({ user: ROOT, role: ROOT, secret }, root) : [];
+  return [{ call: 'disable' }, ...anew];
 }
 
 function actionOf(change: AuthCall): Action {
@@ -153,6 +163,16 @@ export function awaitAuth(view: ClusterView): Step | undefined {
   const isAsked = hasAuth(view.cluster) && view.list !== undefined;
   const trouble = isAsked ? problemOf(view) : undefined;
   return trouble === undefined ? undefined : { actions: [], ...trouble };
+}
+
+/**
+ * True while no client may be led to a cluster that is to have users, because it may still answer
+ * anonymous calls. A cluster that serves already keeps serving.
+ */
+export function isAwaitingUsers({ cluster, observed }: ClusterView): boolean {
+  if (!wantsAuth(cluster) || isTakingOver(cluster)) return false;
+  if (observed.pods.some(({ metadata }) => metadata.labels?.[LABEL_ROLE] === 'voter')) return false;
+  return observed.auth?.kind !== 'known' || !observed.auth.isEnabled;
 }
 
 /** Undefined for a cluster without users. */
@@ -207,6 +227,11 @@ function problemOf(view: ClusterView): Trouble | undefined {
     };
   }
   const [call] = callsToKeep(view, auth);
+  if (call === undefined && auth.accounts.get(ROOT)?.hasNoPassword === true) {
+    const message =
+      'root was added without a password, and etcd cannot give it one while authentication is enabled. Remove auth.rootSecretRef; or set auth.enabled to false, wait for Ready, and set it to true again. In between, every client that can connect has all rights';
+    return { reason: 'RootHasNoPassword', message, isMoving: false };
+  }
   if (auth.isEnabled && call === undefined) return undefined;
   const message = call === undefined ? 'about to be enabled' : textOf(call);
   return { reason: 'AuthPending', message, isMoving: true };
