@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   failurePolicy: Fail
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   policyName: etcd-ts-operator-deletion

@@ -19,7 +19,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -31,7 +31,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups:
@@ -162,7 +162,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -200,7 +200,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -233,7 +233,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -254,7 +254,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups:
@@ -283,7 +283,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -304,7 +304,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   type: ClusterIP
@@ -327,7 +327,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 1
@@ -342,7 +342,7 @@ spec:
         app.kubernetes.io/instance: etcd-ts-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: etcd-ts
-        app.kubernetes.io/version: 0.7.0
+        app.kubernetes.io/version: 0.8.0
         app.kubernetes.io/managed-by: kubectl
     spec:
       serviceAccountName: etcd-ts-operator
@@ -355,7 +355,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: ghcr.io/etcd-ts/etcd-ts:v0.7.0
+          image: ghcr.io/etcd-ts/etcd-ts:v0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - etcd-ts-operator
@@ -372,7 +372,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             - name: AGENT_IMAGE
-              value: ghcr.io/etcd-ts/etcd-ts:v0.7.0
+              value: ghcr.io/etcd-ts/etcd-ts:v0.8.0
           ports:
             - name: metrics
               containerPort: 8080

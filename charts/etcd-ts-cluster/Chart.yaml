@@ -2,9 +2,9 @@ apiVersion: v2
 name: etcd-ts-cluster
 description: An etcd cluster, run by the etcd-ts operator
 type: application
-version: 0.7.0
+version: 0.8.0
 # The version of the operator whose EtcdCluster this chart writes.
-appVersion: 0.7.0
+appVersion: 0.8.0
 kubeVersion: ">=1.29.0-0"
 home: https://github.com/etcd-ts/etcd-ts
 sources:
@@ -22,7 +22,7 @@ annotations:
   artifacthub.io/prerelease: "true"
   artifacthub.io/images: |
     - name: etcd-ts
-      image: ghcr.io/etcd-ts/etcd-ts:v0.7.0
+      image: ghcr.io/etcd-ts/etcd-ts:v0.8.0
       platforms:
         - linux/amd64
         - linux/arm64

@@ -2,9 +2,9 @@ apiVersion: v2
 name: etcd-ts-operator
 description: Runs etcd clusters on Kubernetes, adds members as learners, replaces the unhealthy first
 type: application
-version: 0.7.0
+version: 0.8.0
 # The version of the operator, which is also the tag of its image, after a "v".
-appVersion: 0.7.0
+appVersion: 0.8.0
 kubeVersion: ">=1.29.0-0"
 home: https://github.com/etcd-ts/etcd-ts
 sources:
@@ -25,7 +25,7 @@ annotations:
   artifacthub.io/prerelease: "true"
   artifacthub.io/images: |
     - name: etcd-ts
-      image: ghcr.io/etcd-ts/etcd-ts:v0.7.0
+      image: ghcr.io/etcd-ts/etcd-ts:v0.8.0
       platforms:
         - linux/amd64
         - linux/arm64

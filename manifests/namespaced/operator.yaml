@@ -12,7 +12,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -25,7 +25,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups:
@@ -54,7 +54,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups:
@@ -179,7 +179,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -200,7 +200,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -221,7 +221,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   type: ClusterIP
@@ -244,7 +244,7 @@ metadata:
     app.kubernetes.io/instance: etcd-ts-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: etcd-ts
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 1
@@ -259,7 +259,7 @@ spec:
         app.kubernetes.io/instance: etcd-ts-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: etcd-ts
-        app.kubernetes.io/version: 0.7.0
+        app.kubernetes.io/version: 0.8.0
         app.kubernetes.io/managed-by: kubectl
     spec:
       serviceAccountName: etcd-ts-operator
@@ -272,7 +272,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: ghcr.io/etcd-ts/etcd-ts:v0.7.0
+          image: ghcr.io/etcd-ts/etcd-ts:v0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - etcd-ts-operator
@@ -290,7 +290,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             - name: AGENT_IMAGE
-              value: ghcr.io/etcd-ts/etcd-ts:v0.7.0
+              value: ghcr.io/etcd-ts/etcd-ts:v0.8.0
           ports:
             - name: metrics
               containerPort: 8080

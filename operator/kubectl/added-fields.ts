@@ -40,6 +40,7 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   '0.5.0': [],
   '0.6.0': [],
   '0.7.0': ['EtcdUser.spec.secretKeys'],
+  '0.8.0': [],
 };
 
 /** Fields that a rollback may drop, since they affect neither access nor stored data. */

@@ -15,6 +15,7 @@ export const RELEASES = {
   '0.4.0': 'bee6cfc801151da92b57428777f3699ea5793525',
   '0.5.0': '1154c39ff1ece8986a7f3bc93c47fca758c96de9',
   '0.6.0': 'af5d3202dd05a82f479747b15475f6587b29273b',
+  '0.7.0': 'dfec72d3093bb5abd0215f96df834eff86143f5e',
 } as const;
 
 export type Release = keyof typeof RELEASES;
