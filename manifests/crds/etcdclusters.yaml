@@ -7575,8 +7575,8 @@ spec:
                         bumpRevision:
                           type: integer
                           description: >-
-                            How much to increase the revision, so that clients that watch notice;
-                            older revisions are compacted. 0 keeps the revision.
+                            0 keeps the revision of the backup. Any other value raises it above all
+                            that clients can have seen, and compacts the older ones.
                           minimum: 0
                           maximum: 1000000000000
                           default: 1000000000

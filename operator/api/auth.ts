@@ -5,6 +5,7 @@
 
 import { DEFAULTS } from './defaults.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
+import { memberSetting } from './member-setting.ts';
 import { isTakingOver, sourceRootOf } from './takeover.ts';
 import { callerSecretOf, encryptionOf, tlsSecretNames } from './tls.ts';
 
@@ -14,6 +15,14 @@ export const OPERATOR_USER = 'etcd-ts-operator';
 /** The Secret with the password of the operator's own user. */
 export function operatorSecretName(cluster: string): string {
   return `${cluster}-operator-user`;
+}
+
+/** No username of an EtcdUser has a slash, so none has a role of such a name. */
+export const USER_MARK_PREFIX = 'etcd-ts.io/user/';
+
+/** The empty role that marks a user as managed for an EtcdUser. Nobody is granted it. */
+export function userMarkOf(user: string): string {
+  return `${USER_MARK_PREFIX}${user}`;
 }
 
 /** A user with the root role, and the Secret with its password, if any. */
@@ -52,6 +61,11 @@ export function adminsOf(cluster: EtcdCluster): readonly Admin[] {
  */
 export function keepsTokens({ status }: EtcdCluster): boolean {
   return status?.takeover?.keepsTokens === true;
+}
+
+/** True if members issue JWTs, which every change to users or roles ends. */
+export function issuesJwts(cluster: EtcdCluster): boolean {
+  return memberSetting(cluster, 'auth-token')?.startsWith('jwt') === true;
 }
 
 /** True if members take the common name of a client's certificate as its user. */

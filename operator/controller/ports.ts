@@ -2,7 +2,7 @@
 // Implementations reject stale writes; see "Requirements on the controller" in reconcile/README.md.
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import type { EventText, KubeAction, MemberAction } from '../model/action.ts';
-import type { Account, ObservedAuth, SeenAccount } from '../model/auth.ts';
+import type { Account, MarkedUsers, ObservedAuth, SeenAccount } from '../model/auth.ts';
 import type { LoadedCertificates } from '../model/loaded.ts';
 import type {
   Alarm,
@@ -66,6 +66,8 @@ export interface MemberPort {
     accounts: readonly Account[],
     signal: AbortSignal,
   ): Promise<ObservedAuth>;
+  /** Never rejects. */
+  markedUsers(endpoints: readonly MemberEndpoint[], signal: AbortSignal): Promise<MarkedUsers>;
   /** What the client port refuses. Leaves warnings in the member's log. */
   access(endpoint: MemberEndpoint, signal: AbortSignal): Promise<Restrictions>;
   /** The certificates that a member has in use. */

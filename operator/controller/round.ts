@@ -19,6 +19,7 @@ import type {
 } from '../model/observed.ts';
 import type { Plan } from '../reconcile/plan.ts';
 import { unobservedStatus } from '../reconcile/status/waits.ts';
+import { startsFromEarlierData } from '../reconcile/users/former-users.ts';
 import { type Within, withDeadlines } from './deadlines.ts';
 import { execute, type RoundPorts, type RoundSignals } from './execution.ts';
 import type { Journal } from './journal.ts';
@@ -167,6 +168,10 @@ async function observeMembers(
   const auth = await observeAuth({ ...objects, memberList, statuses }, (accounts) =>
     member.auth(endpoints, accounts, within(MEMBER_LIST_DEADLINE_MS)),
   );
+  const markedUsers =
+    memberList.kind === 'known' && startsFromEarlierData(objects)
+      ? await member.markedUsers(endpoints, within(MEMBER_LIST_DEADLINE_MS))
+      : undefined;
   const joinObstacle = await observeJoinObstacle(
     member,
     { ...objects, statuses, endpoints },
@@ -182,6 +187,7 @@ async function observeMembers(
     ...(alarms === undefined ? {} : { alarms }),
     ...(archive === undefined ? {} : { archive }),
     ...(auth === undefined ? {} : { auth }),
+    ...(markedUsers === undefined ? {} : { markedUsers }),
   };
 }
 

@@ -2,6 +2,7 @@
 // writes their changes, its status and its events.
 
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
+import { usernameOf } from '../api/etcd-user.ts';
 import { ANNOTATION_RESTORE, LABEL_MEMBER, RESTORE_COMPONENT } from '../api/labels.ts';
 import type { ObjectMeta } from '../api/meta.ts';
 import { budgetName, claimName, clientServiceName, headlessServiceName } from '../api/names.ts';
@@ -97,6 +98,7 @@ export class ClusterObjects {
       secrets: new Map(),
       logins: new Map(),
       ...this.#observeRestoring(cluster),
+      usernames: caches.EtcdUser.ofCluster(namespace, name).filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(usernameOf),
       backups: caches.EtcdBackup.ofCluster(namespace, name),
       schedules: caches.EtcdBackupSchedule.ofCluster(namespace, name),
       clusterDomain: this.#clusterDomain,

@@ -7,10 +7,12 @@ import type { EtcdClient } from '../../client/client.ts';
 import type { CallOptions } from '../../client/method.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { USER_MARK_PREFIX, userMarkOf } from '../api/auth.ts';
 import type {
   Access,
   Account,
   AuthCall,
+  MarkedUsers,
   ObservedAuth,
   Permission,
   SeenAccount,
@@ -116,8 +118,22 @@ export class ClusterUsers {
     return await this.#with(way, async (client) => {
       const seen = await this.#look(client, { way, account, isEnabled: true }, signal);
       const tenancy = await observeTenancy(client, way.login.urls, account.user, signal);
-      return { ...seen, ...(tenancy && { tenancy }) };
+      const mark = client.auth.roleGet(userMarkOf(account.user), { signal });
+      const isMarked = (await orNothing(mark, 'roleNotFound')) !== undefined;
+      return { ...seen, isMarked, ...(tenancy && { tenancy }) };
     });
+  }
+
+  /** Never rejects. */
+  async marked(way: Way, signal: AbortSignal): Promise<MarkedUsers> {
+    try {
+      const { roles } = await this.#with(way, ({ auth }) => auth.roleList({ signal }));
+      const marks = roles.filter((role) => role.startsWith(USER_MARK_PREFIX));
+      return { kind: 'known', names: marks.map((role) => role.slice(USER_MARK_PREFIX.length)) };
+    } catch (error) {
+      const kind = REFUSALS.includes(codeOf(error)) ? 'refused' : 'unknown';
+      return { kind, message: messageOf(error) };
+    }
   }
 
   async perform(way: Way, change: AuthCall, signal: AbortSignal): Promise<void> {

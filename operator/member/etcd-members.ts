@@ -13,7 +13,7 @@ import type { CallOptions } from '../../client/method.ts';
 import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
 import { anySignal } from '../../lib/process/any-signal.ts';
 import type { MemberAct } from '../model/action.ts';
-import type { Account, ObservedAuth, SeenAccount } from '../model/auth.ts';
+import type { Account, MarkedUsers, ObservedAuth, SeenAccount } from '../model/auth.ts';
 import type { LoadedCertificates } from '../model/loaded.ts';
 import type {
   Alarm,
@@ -199,6 +199,15 @@ export class EtcdMembers {
     const way = wayOf(endpoints, this.#materialOf);
     if (way === undefined) return { kind: 'unknown', message: 'no member to ask' };
     return await this.#users.observe(way, accounts, signal);
+  }
+
+  async markedUsers(
+    endpoints: readonly MemberEndpoint[],
+    signal: AbortSignal,
+  ): Promise<MarkedUsers> {
+    const way = wayOf(endpoints, this.#materialOf);
+    if (way === undefined) return { kind: 'unknown', message: 'no member to ask' };
+    return await this.#users.marked(way, signal);
   }
 
   access({ url, secret }: MemberEndpoint, signal: AbortSignal): Promise<Restrictions> {

@@ -50,7 +50,14 @@ export interface SeenAccount {
   readonly hasNoPassword?: true;
   /** The permissions of its dedicated role; undefined if the role does not exist. */
   readonly permissions?: readonly Permission[];
+  /** Whether the role of `userMarkOf` exists; undefined for administrators. */
+  readonly isMarked?: boolean;
 }
+
+/** The users that the data marks as managed for an EtcdUser. */
+export type MarkedUsers =
+  | { readonly kind: 'known'; readonly names: readonly string[] }
+  | { readonly kind: 'unknown' | 'refused'; readonly message: string };
 
 export type ObservedAuth =
   | { readonly kind: 'unknown'; readonly message: string }

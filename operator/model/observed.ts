@@ -16,7 +16,7 @@ import type {
 } from '../api/kube-objects.ts';
 import type { StringMap } from '../api/meta.ts';
 import type { InvalidSpec } from '../api/valid-spec.ts';
-import type { ObservedAuth, ObservedLogin } from './auth.ts';
+import type { MarkedUsers, ObservedAuth, ObservedLogin } from './auth.ts';
 import type { ObservedRequest } from './cert-manager.ts';
 import type { LoadedCertificates } from './loaded.ts';
 import type { Outcomes } from './outcome.ts';
@@ -250,6 +250,8 @@ export interface ObservedObjects {
   readonly unreadNodes?: readonly string[];
   /** How many of the schedulable Nodes are among `nodes`; undefined if they were not listed. */
   readonly listedNodes?: 'all' | 'some';
+  /** The usernames of the cluster's EtcdUsers, except those that are being deleted. */
+  readonly usernames?: readonly string[];
   /** The DNS domain of the Kubernetes cluster. */
   readonly clusterDomain: string;
   /** Set for a cluster that starts from a backup, until it has started. */
@@ -281,6 +283,8 @@ export interface Observed extends ObservedObjects {
   readonly isCompacted?: boolean;
   /** Undefined if authentication was not queried. */
   readonly auth?: ObservedAuth;
+  /** Queried only while a cluster starts from restored or adopted data. */
+  readonly markedUsers?: MarkedUsers;
   /** Why a new member could not join now. Examined only while a voter counts as unhealthy. */
   readonly joinObstacle?: string;
   /** The outcomes of this operator process's recent writes. */

@@ -2,7 +2,6 @@
 // that restores the data. If restarted, that container leaves existing data unchanged. Once the
 // member has booted, its next Pod is a normal one.
 import { OPERATOR_USER } from '../api/auth.ts';
-import { DEFAULTS } from '../api/defaults.ts';
 import type { BucketSpec } from '../api/etcd-backup.ts';
 import { fingerprint } from '../api/hash.ts';
 import type { PassedOn, PersistentVolumeClaim, Pod } from '../api/kube-objects.ts';
@@ -29,7 +28,7 @@ export interface RestoreSource {
   readonly file?: string;
   readonly toTime?: string;
   readonly sha256?: string;
-  readonly bumpRevision: number;
+  readonly keepsRevision?: boolean;
   /** Used only for a separate fetch Pod. A member's Pod keeps its own account. */
   readonly serviceAccountName?: string;
 }
@@ -53,7 +52,7 @@ export function withRaisedRevision(
   const args = [
     'raise-revision',
     ...memberArgs(place, context),
-    `--bump-revision=${DEFAULTS.bumpRevision}`,
+    '--bump-revision=auto',
     `--scratch=${scratch.mountPath}`,
   ];
   const volumes = [{ name: scratch.name, emptyDir: {} }];
@@ -109,7 +108,7 @@ export function buildFetchAgent(
 }
 
 function restoreAgent(
-  { place, source, image, login }: RestoreRequest,
+  { place, source, image, login, seenRevision }: RestoreRequest,
   context: ClusterContext,
 ): Agent {
   const { spec } = context;
@@ -129,7 +128,8 @@ function restoreAgent(
     'restore',
     ...(source.toTime === undefined ? [source.file ?? ''] : [`--to-time=${source.toTime}`]),
     ...memberArgs(place, context),
-    `--bump-revision=${source.bumpRevision}`,
+    `--bump-revision=${source.keepsRevision === true ? 0 : 'auto'}`,
+    ...(seenRevision ? [`--seen-revision=${seenRevision}`] : []),
     `--quota-bytes=${quota}`,
     `--listen-metrics-url=http://0.0.0.0:${PORTS.metrics}`,
     ...(source.sha256 === undefined ? [] : [`--sha256=${source.sha256}`]),
@@ -179,6 +179,8 @@ function adminEnv(login: string | undefined): readonly PassedOn[] {
 export interface RestoreRequest {
   /** The Secret with the password of the operator's user, which is added to the restored users. */
   readonly login?: string | undefined;
+  /** The highest known revision of the cluster that the restore replaces. */
+  readonly seenRevision?: number;
   readonly place: MemberPlace;
   readonly source: RestoreSource;
   /** Image with etcd-ts-backup. */

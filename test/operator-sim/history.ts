@@ -21,7 +21,13 @@ import { isForeign, meddle, restoreLastMarks } from './meddling.ts';
 import { mislead } from './misleading.ts';
 import { refuse } from './refusing.ts';
 import { checkTrust, tamper } from './secrets.ts';
-import { AUTH_SPEC, checkUsers, meddleWithUsers } from './users.ts';
+import {
+  AUTH_SPEC,
+  bringBackUsers,
+  checkFormerUsers,
+  checkUsers,
+  meddleWithUsers,
+} from './users.ts';
 import { World } from './world.ts';
 
 const STORM_ROUNDS = 120;
@@ -144,6 +150,7 @@ function applyAgain(world: World, trace: string[], prng: Prng): void {
   deleteCluster(world, 'background');
   rounds(CALM_ROUNDS, () => api.cluster === undefined && api.pods.size === 0);
   note(trace, world, 'applied again');
+  bringBackUsers(world);
   api.createCluster(spec, world.nowMs);
   world.outcomes = new Map();
   rounds(UNAIDED_ROUNDS);
@@ -181,6 +188,8 @@ export function reconcile(
   const done = execute(world, { plan: result, seen: observed.cluster }, options.interference);
   for (const line of done.trace) note(trace, world, line);
   checkWorld(world);
+  if (observed.cluster.status?.clusterID === undefined && result.status.clusterID !== undefined)
+    checkFormerUsers(world);
   if (done.isWhole && options.ageRounds === 0) {
     world.patience.note(observed, result, Math.min(world.nowMs, world.operatorMs));
     checkLabels(world, observed, result);

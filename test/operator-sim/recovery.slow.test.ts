@@ -64,7 +64,7 @@ describe('the revision', () => {
 
   it('is raised before the survivor serves, unless it is to be kept', () => {
     expect(forcing('auto').pod.spec.initContainers?.[0]?.['args']).toEqual(
-      expect.arrayContaining(['raise-revision', '--bump-revision=1000000000']),
+      expect.arrayContaining(['raise-revision', '--bump-revision=auto']),
     );
     expect(forcing('auto:keep-revision').pod.spec.initContainers).toBeUndefined();
   });

@@ -11,7 +11,7 @@ import { formatTime } from '../../operator/api/time.ts';
 import { seedsOr } from '../support/seeds.ts';
 import { reconcile, settle } from './history.ts';
 import { BACKUP, RestoringWorld } from './restoring-world.ts';
-import { AUTH_SPEC } from './users.ts';
+import { AUTH_SPEC, bringBackUsers } from './users.ts';
 
 const PHASES = ['Fetching', 'Stopping', 'Clearing', 'Starting'] as const;
 const SEEDS = [1, 3];
@@ -238,6 +238,18 @@ it.each([...seedsOr(101, 110), 45])(
     expect([world.status.restoring, world.api.agents.size]).toEqual([undefined, 0]);
   },
 );
+
+it('a second restore exceeds the revision of the first, and brings no deleted user back', () => {
+  const { world, trace } = running();
+  for (const floor of [/--bump-revision=auto/, /--bump-revision=auto","--seen-revision=[1-9]/]) {
+    world.ask('last', trace);
+    world.until(() => world.api.agents.size > 0, trace);
+    expect(JSON.stringify([...world.api.agents.values()])).toMatch(floor);
+    bringBackUsers(world);
+    settle(world, trace);
+    expect([...world.users.tenants, ...world.users.marks]).toEqual(['stayer', 'stayer']);
+  }
+});
 
 it('works with TLS, users and an archive, and finds earlier IDs by their time', () => {
   const world = new RestoringWorld(new Prng(1), false);

@@ -9,6 +9,7 @@ import { ANNOTATION_RESTORE, LABEL_RELEASED } from '../../operator/api/labels.ts
 import { seedsOr } from '../support/seeds.ts';
 import { reconcile, settle } from './history.ts';
 import { BACKUP, isRestoring, RestoringWorld } from './restoring-world.ts';
+import { bringBackUsers } from './users.ts';
 
 const SEEDS = seedsOr(1, 20);
 
@@ -16,6 +17,7 @@ describe('a cluster from a backup', () => {
   it.each(SEEDS)('of the random seed %i is born', (seed) => {
     const world = new RestoringWorld(new Prng(seed));
     const trace: string[] = [];
+    bringBackUsers(world);
     world.rounds(20, trace);
     settle(world, trace);
     expect(world.api.cluster?.status?.restored).toEqual({ file: 'x.db', revision: 15, hash: 7 });

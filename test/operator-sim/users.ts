@@ -10,6 +10,7 @@ import {
   OPERATOR_USER,
   operatorSecretName,
   ROOT,
+  USER_MARK_PREFIX,
   wantsAuth,
 } from '../../operator/api/auth.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
@@ -36,6 +37,11 @@ export class Users {
   readonly users: Map<string, User> = new Map<string, User>();
   /** Passwords in Secrets, by name. */
   readonly secrets: Map<string, string>;
+  /** Users in the data that were made for an EtcdUser, and their marks. */
+  readonly tenants: Set<string> = new Set();
+  readonly marks: Set<string> = new Set();
+  /** The usernames of the EtcdUsers that exist. */
+  usernames: readonly string[] = [];
 
   constructor() {
     this.secrets = new Map([[ROOT_SECRET, 'first']]);
@@ -96,6 +102,21 @@ export function observeUsers(world: World, isReachable: boolean): ObservedAuth |
   return { kind: 'known', isEnabled, accounts };
 }
 
+/** The data of a backup or of kept volumes has two users, of which one still has an EtcdUser. */
+export function bringBackUsers({ users }: World): void {
+  users.usernames = ['stayer'];
+  for (const name of ['stayer', 'leaver']) {
+    users.tenants.add(name);
+    users.marks.add(name);
+  }
+}
+
+/** For a cluster that gets its ID, and with it clients. */
+export function checkFormerUsers({ users }: World): void {
+  const former = [...users.tenants].filter((name) => !users.usernames.includes(name));
+  if (former.length > 0) throw new Violation(`${former} is let in without an EtcdUser`);
+}
+
 export function changeAuth(world: World, change: AuthCall): string | undefined {
   const { users } = world;
   if (!isLetIn(world)) return 'user name is empty';
@@ -130,6 +151,21 @@ export function changeAuth(world: World, change: AuthCall): string | undefined {
     }
     case 'roleAdd':
       users.hasRootRole = true;
+      return undefined;
+    default:
+      return remove(users, change);
+  }
+}
+
+function remove(users: Users, change: AuthCall): undefined {
+  switch (change.call) {
+    case 'userDelete':
+      if (users.usernames.includes(change.user)) throw new Violation(`${change.user} is deleted`);
+      users.tenants.delete(change.user);
+      return undefined;
+    case 'roleDelete':
+      if (change.role.startsWith(USER_MARK_PREFIX))
+        users.marks.delete(change.role.slice(USER_MARK_PREFIX.length));
       return undefined;
     default:
       return undefined;

@@ -222,6 +222,8 @@ export class World {
       secrets: observeSecrets(this),
       logins: observeLogins(this),
       ...(auth === undefined ? {} : { auth }),
+      usernames: this.users.usernames,
+      ...(isReachable && { markedUsers: { kind: 'known', names: [...this.users.marks] } }),
       clusterDomain: 'cluster.local',
       memberList: isReachable ? this.#ownList() : this.#otherList(),
       statuses,

@@ -3,7 +3,6 @@
 // member's key hash matches the backup's. Other members then join as learners, as in any cluster,
 // and the field is not read again.
 
-import { DEFAULTS } from '../../api/defaults.ts';
 import { bucketIn } from '../../api/etcd-backup.ts';
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import type { Pod } from '../../api/kube-objects.ts';
@@ -31,15 +30,14 @@ export function sourceOf({ cluster, observed }: ClusterView): Source | undefined
   if (again?.source !== undefined)
     return { kind: 'found', source: sourceOfRestoring(again.source) };
   const restore =
-    again === undefined
-      ? cluster.spec.bootstrap?.restore
-      : { backupName: again.backupName ?? '', bumpRevision: DEFAULTS.bumpRevision };
+    again === undefined ? cluster.spec.bootstrap?.restore : { backupName: again.backupName ?? '' };
   if (restore === undefined) return undefined;
-  const { backupName, file, toTime, bumpRevision = 0 }: Restore = restore;
+  const { backupName, file, toTime, bumpRevision }: Restore = restore;
+  const keepsRevision = bumpRevision === 0;
   if (backupName === undefined) {
     const bucket = bucketIn(restore);
     const what = toTime === undefined ? { file: file ?? '' } : { toTime };
-    return { kind: 'found', source: { bucket, ...what, bumpRevision } };
+    return { kind: 'found', source: { bucket, ...what, keepsRevision } };
   }
   const { status, spec } = observed.restoring?.backup ?? {};
   if (spec === undefined)
@@ -49,7 +47,7 @@ export function sourceOf({ cluster, observed }: ClusterView): Source | undefined
     return { kind: 'missing', message: `the EtcdBackup ${backupName} is ${phase}` };
   }
   const { sha256 } = status;
-  const known = { bucket: spec.bucket, file: status.file, bumpRevision };
+  const known = { bucket: spec.bucket, file: status.file, keepsRevision };
   return { kind: 'found', source: { ...known, ...(sha256 === undefined ? {} : { sha256 }) } };
 }
 
@@ -121,5 +119,5 @@ export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches
 }
 
 export function sourceOfRestoring(source: NonNullable<Restoring['source']>): RestoreSource {
-  return { ...source, bucket: bucketIn(source), bumpRevision: DEFAULTS.bumpRevision };
+  return { ...source, bucket: bucketIn(source) };
 }

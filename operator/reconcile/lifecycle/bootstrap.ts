@@ -12,6 +12,7 @@ import { awaitBackup, awaitRestored, noteRestored } from '../backups/restore.ts'
 import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { awaitLogin, awaitRoot } from '../users/auth.ts';
+import { removeFormerUsers } from '../users/former-users.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -44,8 +45,8 @@ function latchClusterId(view: ClusterView): Step | undefined {
     return undefined;
   // Unknown members in the list mean that a different cluster responded.
   if (view.unknownMembers.length > 0) return undefined;
-  const unproven = awaitRestored(view);
-  if (unproven !== undefined) return unproven;
+  const unready = awaitRestored(view) ?? removeFormerUsers(view);
+  if (unready !== undefined) return unready;
   const { actions, latches } = noteRestored(view);
   return {
     actions,

@@ -12,6 +12,7 @@ import { type Action, normal } from '../../model/action.ts';
 import type { Observed } from '../../model/observed.ts';
 import type { ClusterContext } from '../../specs/context.ts';
 import { SCHEME_MARKS, SCHEMES, type Scheme } from '../../specs/pvc.ts';
+import { originsOf } from '../view/identity.ts';
 import { ADOPTED_START_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
@@ -155,12 +156,6 @@ function schemeOf(claims: Claims, port: Surface): Scheme | undefined {
 function hasPeerCertificates({ cluster }: Observed): boolean {
   const { auto, secretRef, certManager } = cluster.spec.tls?.peer ?? {};
   return auto === true || (secretRef ?? certManager) !== undefined;
-}
-
-/** The UIDs of the deleted clusters whose volumes this one has adopted and still uses. */
-function originsOf(observed: Observed): ReadonlySet<string> {
-  const marks = ownVolumes(observed).map(({ metadata }) => metadata.annotations);
-  return new Set(marks.flatMap((each) => each?.[ANNOTATION_ADOPTED_FROM] ?? []));
 }
 
 function ownVolumes({ claims, cluster }: Observed): Claims {

@@ -127,6 +127,7 @@ function podAction(view: ClusterView, restoring: Restoring, claim: PersistentVol
     source: sourceOfRestoring(restoring.source ?? {}),
     image: view.observed.restoring?.agentImage ?? '',
     login: ownLogin(view),
+    seenRevision: highestRevision(view),
   };
   const pod = buildFetchAgent(request, claim, view.context);
   return {
@@ -135,4 +136,12 @@ function podAction(view: ClusterView, restoring: Restoring, claim: PersistentVol
     event: normal('PodCreated', `started ${pod.metadata.name} to fetch ${restoring.request}`),
     refusal: warning('PodNotCreated', `${pod.metadata.name} was not started`),
   };
+}
+
+/** Members that do not answer have had at least the revision of the last restore. */
+function highestRevision({ members, cluster }: ClusterView): number {
+  const answered = members.map(({ answer, isForeign }) =>
+    isForeign ? 0 : (answer?.revision ?? 0),
+  );
+  return Math.max(cluster.status?.restored?.revision ?? 0, ...answered);
 }

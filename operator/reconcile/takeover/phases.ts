@@ -5,10 +5,9 @@
 //       v  |         v           v            v
 //     Aborted <-- Aborting <------------------+
 
-import { OPERATOR_USER, ROOT, wantsAuth } from '../../api/auth.ts';
+import { issuesJwts, OPERATOR_USER, ROOT, wantsAuth } from '../../api/auth.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { TAKEOVER_RECORDS_MAX } from '../../api/limits.ts';
-import { memberSetting } from '../../api/member-setting.ts';
 import {
   isPastReturn,
   type SourceRecord,
@@ -40,7 +39,7 @@ export function nextTakeover(view: ClusterView, stored: Takeover): Takeover {
 }
 
 function hasJwtUsers(cluster: EtcdCluster): boolean {
-  return wantsAuth(cluster) && memberSetting(cluster, 'auth-token')?.startsWith('jwt') === true;
+  return wantsAuth(cluster) && issuesJwts(cluster);
 }
 
 function afterDone({ cluster, observed: { auth } }: ClusterView, stored: Takeover): Takeover {

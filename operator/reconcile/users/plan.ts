@@ -1,10 +1,10 @@
 // Plans an EtcdUser: takes the observed state and the time, and returns actions and the status.
 //
-//    finalizer -> name recorded -> Secret -> role with its permissions -> user with the role
+//    finalizer -> name recorded -> mark -> Secret -> role with its permissions -> user with the role
 //
 // judgeUser checks the cached objects first, so that etcd is queried only for valid users.
 
-import { wantsAuth } from '../../api/auth.ts';
+import { issuesJwts, userMarkOf, wantsAuth } from '../../api/auth.ts';
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import {
   type EtcdUser,
@@ -25,6 +25,7 @@ import { CONDITION_AGE_MS_MAX } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { credentialsOf, keepSecret } from './credentials.ts';
 import { keepExtras, problemWithExtras } from './extra-keys.ts';
+import { callsToRemove } from './former-users.ts';
 import { overlap, permissionsOf } from './permissions.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 
@@ -62,7 +63,8 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   }
   const wanted = permissionsOf(user.spec.permissions ?? []);
   const tenancy = planTenancy(seen);
-  const calls = [...callsForTenant(accountOf(seen), wanted, seen.account), ...tenancy.calls];
+  const changes = callsForTenant(accountOf(seen), wanted, seen.account);
+  const calls = [...changes, ...tenancy.calls];
   const secret = keepSecret(seen, nowMs);
   // Last, because writing them drops the cached password, which the calls need.
   const extras = secret.length === 0 ? keepExtras(seen) : [];
@@ -75,7 +77,20 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const expires =
     seen.certificate?.kind === 'present' ? seen.certificate.certificate?.notAfterMs : undefined;
   const status = { ...statusOf(user, verdict, nowMs), ...tenancy.status };
-  return { acts, status: { ...status, ...(expires && { expires: formatTime(expires) }) } };
+  return {
+    acts: [...markUser(seen, changes).map(actOf), ...acts],
+    status: { ...status, ...(expires && { expires: formatTime(expires) }) },
+  };
+}
+
+/** Comes first, so that no backup has the user unmarked. Alone, it is not worth ending all JWTs. */
+function markUser(
+  { user, cluster, account }: ObservedUser,
+  changes: readonly AuthCall[],
+): readonly AuthCall[] {
+  const endsTokens = changes.length === 0 && cluster !== undefined && issuesJwts(cluster);
+  if (account.isMarked !== false || endsTokens) return [];
+  return [{ call: 'roleAdd', role: userMarkOf(usernameOf(user)) }];
 }
 
 /** The status to report when a request failed. */
@@ -179,7 +194,7 @@ function leave({ user, cluster, all }: KnownUser): UserStep {
   const username = status.username;
   const calls: AuthCall[] = [];
   if (username !== undefined && !isClusterGone) {
-    calls.push({ call: 'userDelete', user: username }, { call: 'roleDelete', role: username });
+    calls.push(...callsToRemove(username));
     calls.push(...releaseQuotas({ user, all }));
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
   }

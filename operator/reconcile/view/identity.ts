@@ -4,7 +4,12 @@
 // its labels.
 import type { EtcdMember } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
-import { ANNOTATION_VOUCHED, LABEL_CLUSTER_UID } from '../../api/labels.ts';
+import {
+  ANNOTATION_ADOPTED_FROM,
+  ANNOTATION_VOUCHED,
+  LABEL_CLUSTER_UID,
+  LABEL_RELEASED,
+} from '../../api/labels.ts';
 import { claimName, memberOfClaim, memberOfPeerUrl } from '../../api/names.ts';
 import type { ListedMember, Observed, ObservedObjects } from '../../model/observed.ts';
 import type { ClusterContext } from '../../specs/context.ts';
@@ -110,6 +115,16 @@ export function isVouched(
 /** Compares the UID label, which differs on volumes of an earlier cluster of the same name. */
 export function isOfCluster({ metadata }: PersistentVolumeClaim, context: ClusterContext): boolean {
   return metadata.labels?.[LABEL_CLUSTER_UID] === context.uid;
+}
+
+/** The UIDs of the deleted clusters whose volumes this one has adopted and still uses. */
+export function originsOf(
+  { claims, cluster }: ObservedObjects): ReadonlySet<string> {
+  const origins = claims.flatMap(({ metadata: { labels = {}, annotations = {} } }) => {
+    const isUsed = labels[LABEL_CLUSTER_UID] === cluster.metadata.uid && !(LABEL_RELEASED in labels);
+    return isUsed ? (annotations[ANNOTATION_ADOPTED_FROM] ?? []) : [];
+  });
+  return new Set(origins);
 }
 
 /**

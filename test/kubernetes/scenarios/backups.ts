@@ -1,6 +1,7 @@
 // The scenario of backups (S30): a cluster that is written to is saved outside of itself,
 // lost, and comes back with everything that was acknowledged; of the backup before an upgrade
 // (S11b); and of the restore in place (S30c).
+import { CLOCK_REVISION_MIN } from '../../../lib/base/limits.ts';
 import type { EtcdBackup } from '../../../operator/api/etcd-backup.ts';
 import { ANNOTATION_RESTORE } from '../../../operator/api/labels.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
@@ -11,9 +12,6 @@ import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 import { isGone } from './changes.ts';
 import { callWith } from './tls.ts';
-
-/** What revisions are raised by, unless the specification says otherwise. */
-const BUMP = 1_000_000_000;
 
 const saved: Scenario = {
   id: 'S30',
@@ -49,7 +47,8 @@ const saved: Scenario = {
       await callWith(stage, 'main-client-tls');
       const took = await stage.ready(3, 150_000);
       const { revision = 0 } = stage.cluster().status?.restored ?? {};
-      if (revision < BUMP) throw new Error(`the revision is ${revision}: clients would not notice`);
+      if (revision < CLOCK_REVISION_MIN)
+        throw new Error(`the revision is ${revision}: clients would not notice`);
       return `a backup in S3, and Ready ${took.toFixed(1)} s after it was asked for`;
     });
   },

@@ -79,7 +79,7 @@ async function restoreInPlace(space: Workspace, leftover: string): Promise<void>
   const done = await restore();
   strictEqual(done.code, 0, done.stderr);
   const { message } = recordAt(await space.ready('main'), 'lastRestore');
-  match(String(message), /nightly.* at revision 1000000002, hash \d+/);
+  match(String(message), /nightly.* at revision \d{13,}, hash \d+/);
   strictEqual(await space.etcdctl('main', 'get', 'owner'), 'owner\nmain\n');
   const kept = await space.kubectl(
     'get',

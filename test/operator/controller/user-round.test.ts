@@ -29,6 +29,7 @@ const stop = new AbortController();
 let api: FakeApiServer;
 let member: ServerProcess;
 let round: () => ReturnType<typeof runUserRound>;
+let marked: () => ReturnType<EtcdMembers['markedUsers']>;
 let close: () => void;
 
 beforeAll(async () => {
@@ -73,6 +74,7 @@ beforeAll(async () => {
   };
   const signals = { stopping: stop.signal, ending: stop.signal, awaitMembers: (asked) => asked };
   round = () => runUserRound(ports, KEY, signals);
+  marked = () => members.markedUsers(there, stop.signal);
   close = () => {
     members.close();
     connection.close();
@@ -158,6 +160,7 @@ it('makes the user, its role and its Secret, and cleans up after it', async () =
   await client.kv.put('/ada/a', '1');
   await expect(client.kv.put('/bob/a', '1')).rejects.toThrow('permission denied');
   client.close();
+  expect(await marked()).toEqual({ kind: 'known', names: ['ada'] });
   const now = user();
   if (now === undefined) throw new Error('there is no user');
   const metadata = { ...now.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' };
@@ -168,5 +171,6 @@ it('makes the user, its role and its Secret, and cleans up after it', async () =
   const admin = new EtcdClient({ endpoints: [member.endpoint], credentials: root, ...PATIENT });
   expect((await admin.auth.userList()).users).toEqual(['root']);
   expect((await admin.kv.get('/ada/', { prefix: true })).kvs).toEqual([]);
+  expect(await marked()).toEqual({ kind: 'known', names: [] });
   admin.close();
 });

@@ -123,7 +123,7 @@ it('a cluster is saved by the operator, and restored by the Pod of a first membe
   const { file = '', sha256 = '' } = stored ?? {};
   const first = withRestore(
     buildPod(context, { place, role: 'none', initialCluster: {} }),
-    { place, source: { bucket: BUCKET, file, sha256, bumpRevision: 100 }, image: 'agent' },
+    { place, source: { bucket: BUCKET, file, sha256 }, image: 'agent', seenRevision: 5e14 },
     context,
   );
   const [before = {}] = first.spec.initContainers ?? [];
@@ -131,7 +131,7 @@ it('a cluster is saved by the operator, and restored by the Pod of a first membe
   const said = restoredBy(
     decodePod({ ...first, metadata: { name: 'a', uid: 'b' }, status: prepared }),
   );
-  expect(said).toMatchObject({ file, revision: 102 });
+  expect(said).toMatchObject({ file, revision: 5e14 + 1e9 });
 
   const restored = await ServerProcess.prepare(['--data-dir', join(folder, 'data/data')]);
   try {

@@ -111,6 +111,7 @@ describe('a user', () => {
     expect(said).toEqual([
       'user a: deleted',
       'role a: deleted',
+      'role etcd-ts.io/user/a: deleted',
       'deleted "/own/" to "/own0"',
       'the user a is gone from the cluster',
     ]);

@@ -1,0 +1,78 @@
+// Goal: earlier data serves no user whose EtcdUser is gone, and a mark alone ends no JWT.
+// Method: single decisions of the planner. A failure means a revoked password that works again, or
+// programs that lose their tokens in an upgrade of the operator.
+import { expect, it } from 'vitest';
+import { USER_FINALIZER } from '../../../operator/api/etcd-user.ts';
+import {
+  ANNOTATION_ADOPTED_FROM,
+  LABEL_CLUSTER_UID,
+  LABEL_ROLE,
+} from '../../../operator/api/labels.ts';
+import { removeFormerUsers } from '../../../operator/reconcile/users/former-users.ts';
+import { planUser } from '../../../operator/reconcile/users/plan.ts';
+
+const AUTH = { auth: { enabled: true, rootSecretRef: { name: 'root' } } };
+const RESTORE = { bootstrap: { restore: { backupName: 'last' } } };
+const MARKED = { kind: 'known', names: ['ada', 'bob'] };
+const REFUSED = { kind: 'refused', message: 'permission denied' };
+const ADOPTED = {
+  metadata: {
+    labels: { [LABEL_CLUSTER_UID]: 'u' },
+    annotations: { [ANNOTATION_ADOPTED_FROM]: 'old' },
+  },
+};
+
+function stepOf(spec, seen = {}) {
+  const cluster = { metadata: { name: 'main', uid: 'u' }, spec };
+  const observed = {
+    cluster,
+    pods: [],
+    claims: [],
+    usernames: ['ada'],
+    markedUsers: MARKED,
+    ...seen,
+  };
+  return removeFormerUsers({ cluster, observed });
+}
+
+it.each([
+  ['a backup', RESTORE, {}],
+  ['adopted volumes', {}, { claims: [ADOPTED] }],
+])('removes a user without an EtcdUser from %s, and its mark last', (_name, spec, seen) => {
+  expect(stepOf(spec, seen).actions.map(({ change }) => change)).toEqual([
+    { call: 'userDelete', user: 'bob' },
+    { call: 'roleDelete', role: 'bob' },
+    { call: 'roleDelete', role: 'etcd-ts.io/user/bob' },
+  ]);
+});
+
+it('leaves a new cluster alone, and one that serves but has lost its status', () => {
+  const pods = [{ metadata: { labels: { [LABEL_ROLE]: 'voter' } } }];
+  expect([stepOf(AUTH), stepOf(RESTORE, { pods })]).toEqual([undefined, undefined]);
+});
+
+it.each([
+  [AUTH, { kind: 'unknown', message: 'deadline exceeded' }, 'Creating'],
+  [AUTH, REFUSED, 'LoginRefused'],
+  [{}, REFUSED, undefined],
+])('with %j and users that are %j, waits as %s', (spec, markedUsers, reason) => {
+  expect(stepOf({ ...RESTORE, ...spec }, { markedUsers })?.reason).toBe(reason);
+});
+
+it.each([
+  [[], true, ['roleAdd'], 'UserReady'],
+  [['--auth-token=jwt,priv-key=/key'], true, [], 'UserReady'],
+  [['--auth-token=jwt,priv-key=/key'], false, ['roleAdd', 'userPassword'], 'UserPending'],
+])('an unmarked user under %j that is let in (%s) gets %j', (extraArgs, isLetIn, calls, reason) => {
+  const cluster = { metadata: { name: 'main' }, spec: { ...AUTH, options: { extraArgs } } };
+  const user = {
+    metadata: { name: 'ada', finalizers: [USER_FINALIZER] },
+    spec: { clusterName: 'main' },
+    status: { username: 'ada' },
+  };
+  const account = { roles: ['ada'], permissions: [], isLetIn, isMarked: false };
+  const login = { kind: 'present', isOwn: true };
+  const { acts, status } = planUser({ cluster, user, all: [user], login, account }, 0);
+  expect(acts.map(({ change }) => change?.call)).toEqual(calls);
+  expect(status.conditions[0].reason).toBe(reason);
+});
