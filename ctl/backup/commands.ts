@@ -73,6 +73,7 @@ export const restoreCommand: Command = {
     text('initial-cluster-token', 'token of the new cluster', 'etcd-cluster'),
     text('sha256', 'SHA-256 that the backup must have'),
     text('bump-revision', 'how much to increase the revision; older ones are compacted', 'auto'),
+    number('seen-revision', 'revision that auto must exceed, whatever the clock says'),
     number('quota-bytes', 'refuse backups that are larger'),
     text('listen-metrics-url', 'URL that serves the progress as metrics, like http://0.0.0.0:2381'),
     REPORT,
@@ -91,17 +92,14 @@ export const raiseRevisionCommand: Command = {
     text('member', 'name of the member', 'default'),
     text('peer-url', 'peer URL of the member', 'http://localhost:2380'),
     text('initial-cluster-token', 'token for a new cluster ID, if the log is lost', 'etcd-cluster'),
-    number(
-      'bump-revision',
-      'how much to increase the revision; older ones are compacted (required)',
-    ),
+    text('bump-revision', 'how much to increase the revision; older ones are compacted', 'auto'),
     text('scratch', 'directory for a copy of the database', tmpdir()),
     REPORT,
   ],
   run: (invocation) =>
     reported(invocation, async ({ flags }) => {
-      const revisionBump = flags.int('bump-revision');
-      if (revisionBump === 0) throw badArgs('--bump-revision is required');
+      const revisionBump = readRevisionBump(flags) ?? 'auto';
+      if (revisionBump === 0) throw badArgs('--bump-revision must not be 0');
       const order = { ...memberOf(invocation), scratch: flags.text('scratch'), revisionBump };
       return JSON.stringify({ revision: await raiseRevision(order) });
     }),
@@ -238,6 +236,7 @@ async function restore(invocation: Invocation): Promise<string> {
       plan,
       sha256: flags.text('sha256'),
       revisionBump: readRevisionBump(flags) ?? 'auto',
+      seenRevision: flags.int('seen-revision'),
       quotaBytes: flags.int('quota-bytes'),
       admin: adminOf(process.env),
     }),

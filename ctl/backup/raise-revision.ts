@@ -20,6 +20,7 @@ import { effectiveMemberIds } from '../../server/cluster/force-new.ts';
 import { maybeParseId, parseMember } from '../../server/cluster/member.ts';
 import { withDatabase } from '../utl/database-file.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
+import { bumpAlone, type RevisionBump } from '../utl/revision-bump.ts';
 import { restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom } from './disk-room.ts';
 import { SAVE_ROOM_FACTOR } from './limits.ts';
@@ -33,12 +34,12 @@ export interface RaiseOrder {
   readonly scratch: string;
   /** Contains only this member. Its cluster ID is used only if the log is lost. */
   readonly plan: RestorePlan;
-  readonly revisionBump: number;
+  readonly revisionBump: RevisionBump;
 }
 
 /** Resolves with the new revision. The member is unchanged when it throws. */
 export async function raiseRevision(order: RaiseOrder): Promise<number> {
-  const { directory, revisionBump } = order;
+  const { directory } = order;
   const [dataDir, raised] = [join(directory, 'data'), join(directory, 'raised')];
   if (existsSync(join(directory, 'replaced'))) finishExchange(directory);
   rmSync(raised, { recursive: true, force: true });
@@ -47,7 +48,7 @@ export async function raiseRevision(order: RaiseOrder): Promise<number> {
   try {
     const survivor = await readSurvivor(dataDir, scratch);
     await checkRoom(directory, statSync(survivor.file).size * SAVE_ROOM_FACTOR);
-    const target = { dataDir: raised, walDir: '', revisionBump };
+    const target = { dataDir: raised, walDir: '', revisionBump: bumpAlone(order.revisionBump) };
     const options = { ...target, snapshotPath: survivor.file, skipHashCheck: true };
     await restoreSnapshot(options, await planAlone(survivor, order.plan));
   } finally {

@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { decrypt, readEnvelope } from '../../lib/age/age-file.ts';
 import type { Keys } from '../../lib/age/keys.ts';
+import { RESTORE_BUMP } from '../../lib/base/limits.ts';
 import { USED_VOLUME } from '../../lib/base/used-volume.ts';
 import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
@@ -29,7 +30,7 @@ import { Progress } from '../progress.ts';
 import { replayArchive } from '../utl/archive-replay.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
 import type { Admin } from '../utl/restored-admin.ts';
-import type { RevisionBump } from '../utl/revision-bump.ts';
+import { bumpAlone, type RevisionBump } from '../utl/revision-bump.ts';
 import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom, withinRoom } from './disk-room.ts';
 import { RESTORE_ROOM_FACTOR } from './limits.ts';
@@ -50,6 +51,8 @@ export interface RestoreOrder {
   readonly directory: string;
   readonly plan: RestorePlan;
   readonly revisionBump: RevisionBump;
+  /** The highest revision that the replaced cluster is known to have had; 0: not known. */
+  readonly seenRevision: number;
   /** The quota of the member; 0: not known. */
   readonly quotaBytes: number;
   readonly admin?: Admin | undefined;
@@ -91,7 +94,9 @@ export async function restoreBackup(order: RestoreOrder): Promise<string> {
 /** The member ID follows from the peer URL and the cluster's token. */
 function requestOf({ plan, name, bucketUrl, sha256, revisionBump }: RestoreOrder): string {
   const source = `${name} in ${bucketUrl}${sha256 === '' ? '' : `, SHA-256 ${sha256}`}`;
-  return `member ${plan.memberId.toString(16)} from ${source}, revision +${revisionBump}`;
+  // The operator of release 0.7.0 asks for this number, and a restore may span its upgrade.
+  const bump = revisionBump === 'auto' ? RESTORE_BUMP : revisionBump;
+  return `member ${plan.memberId.toString(16)} from ${source}, revision +${bump}`;
 }
 
 /** Releases before 0.3.0 recorded no request: their report names the source, the log the member. */
@@ -110,7 +115,7 @@ async function isUnmarkedResult(order: RestoreOrder, reportPath: string): Promis
 }
 
 async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
-  const { bucket, name, directory, plan, revisionBump, quotaBytes } = order;
+  const { bucket, name, directory, plan, quotaBytes } = order;
   const found = await bucket.find(name);
   if (found === undefined) throw new BucketError('missing', `there is no backup ${name}`);
   const { sizeBytes } = found;
@@ -127,6 +132,7 @@ async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
       ...order,
       keys: envelope && order.keys,
     });
+    const revisionBump = bumpAlone(order.revisionBump, order.seenRevision);
     const options = { snapshotPath, dataDir, walDir: '', skipHashCheck: false, revisionBump };
     await restoreSnapshot({ ...options, admin: order.admin }, plan);
   } finally {
@@ -135,11 +141,12 @@ async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
 }
 
 async function restoreMoment(
-  { bucket, keys, name, plan, revisionBump, quotaBytes, admin }: RestoreOrder,
+  { bucket, keys, name, plan, quotaBytes, admin, ...order }: RestoreOrder,
   moment: ReplayTarget,
   dataDir: string,
 ): Promise<void> {
   logLine('info', 'restoring from the archive', { moment: name });
+  const revisionBump = bumpAlone(order.revisionBump, order.seenRevision);
   await restoreMade({ dataDir, walDir: '', revisionBump, admin }, plan, async (scratch) => {
     const made = await replayArchive(withEncryption(bucket, keys), moment, scratch);
     checkQuota(name, (await stat(made.file)).size, quotaBytes);

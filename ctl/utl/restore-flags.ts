@@ -11,7 +11,7 @@ import type { Admin } from './restored-admin.ts';
 import { reportMembership } from './restored-membership.ts';
 import { type RevisionBump, readRevisionBump } from './revision-bump.ts';
 
-export interface RestoreTarget {
+export interface RestoreTarget<Bump = RevisionBump> {
   readonly dataDir: string;
   /** Empty: inside the data directory. */
   readonly walDir: string;
@@ -19,7 +19,7 @@ export interface RestoreTarget {
    * Raises the revision so that none is reused, and marks earlier ones as compacted. Undefined
    * is `auto` for a salvaged file, and 0 for any other.
    */
-  readonly revisionBump: RevisionBump | undefined;
+  readonly revisionBump: Bump | undefined;
   /** Gets the role root and this password, if the data requires authentication. */
   readonly admin?: Admin | undefined;
   /** Called when the member's files are complete. */

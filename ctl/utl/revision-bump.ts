@@ -1,7 +1,8 @@
 // The flag --bump-revision, and the mark with which a database asks for a revision from the clock.
 
 import { concatBytes, EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
-import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
+import { RESTORE_BUMP } from '../../lib/base/limits.ts';
+import { RAISE_MARK_KEY, raisedRevision } from '../../lib/base/revision-raise.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';
 import { BboltReader, type Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
@@ -14,6 +15,26 @@ import { META_BUCKET, MetaKey, metaValue } from './revision-record.ts';
 export type RevisionBump = number | 'auto';
 
 export type MetaChange = readonly [key: Uint8Array, value: Uint8Array | undefined];
+
+/**
+ * `auto` for the only member of a cluster. It needs no agreement, so the revision is taken from the
+ * clock at once, which also serves Go etcd.
+ */
+export interface ClockBump {
+  readonly wallMs: number;
+  /** A revision that clients are known to have seen, in case the clock is behind. */
+  readonly seenRevision: number;
+}
+
+export function bumpAlone(bump: RevisionBump, seenRevision: number = 0): number | ClockBump {
+  return bump === 'auto' ? { wallMs: Date.now(), seenRevision } : bump;
+}
+
+export function bumpedRevision(revision: number, bump: RevisionBump | ClockBump): number {
+  if (typeof bump !== 'object') return revision + (bump === 'auto' ? RESTORE_BUMP : bump);
+  const raised = raisedRevision(revision, bump.wallMs);
+  return raised > bump.seenRevision ? raised : bump.seenRevision + RESTORE_BUMP;
+}
 
 /** Undefined without the flag. Throws ExitError. */
 export function readRevisionBump(flags: FlagSet): RevisionBump | undefined {

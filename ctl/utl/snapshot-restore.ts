@@ -3,7 +3,6 @@
 // directory appears atomically. etcd: etcdutl/snapshot/v3_snapshot.go.
 
 import { equalBytes, uint64Bytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
-import { RESTORE_BUMP } from '../../lib/base/limits.ts';
 import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { type BootstrapLog, bootstrapLog } from '../../server/cluster/bootstrap.ts';
@@ -24,7 +23,14 @@ import type { RestoreTarget } from './restore-flags.ts';
 import { prepareRestore, type RestorePlaces } from './restore-places.ts';
 import type { RestorePlan } from './restore-plan.ts';
 import { USERS_BUCKET, usersWith } from './restored-admin.ts';
-import { changedMeta, isSalvaged, type MetaChange, type RevisionBump } from './revision-bump.ts';
+import {
+  bumpedRevision,
+  type ClockBump,
+  changedMeta,
+  isSalvaged,
+  type MetaChange,
+  type RevisionBump,
+} from './revision-bump.ts';
 import {
   KEY_BUCKET,
   META_BUCKET,
@@ -34,7 +40,10 @@ import {
   revisionKey,
 } from './revision-record.ts';
 
-export interface RestoreOptions extends RestoreTarget {
+type Bump = RevisionBump | ClockBump;
+type Target = RestoreTarget<Bump>;
+
+export interface RestoreOptions extends Target {
   readonly snapshotPath: string;
   readonly skipHashCheck: boolean;
 }
@@ -54,7 +63,7 @@ export async function restoreSnapshot(options: RestoreOptions, plan: RestorePlan
  * create the scratch directory, which is deleted afterwards. Returns the result of `make`.
  */
 export async function restoreMade<Made extends { readonly file: string }>(
-  target: RestoreTarget & { readonly skipHashCheck?: boolean },
+  target: Target & { readonly skipHashCheck?: boolean },
   plan: RestorePlan,
   make: (scratch: string) => Promise<Made>,
 ): Promise<Made> {
@@ -67,7 +76,7 @@ export async function restoreMade<Made extends { readonly file: string }>(
 }
 
 async function restoreInto<Result>(
-  { dataDir, walDir }: RestoreTarget,
+  { dataDir, walDir }: Target,
   write: (places: RestorePlaces) => Promise<Result>,
 ): Promise<Result> {
   const places = prepareRestore(dataDir, walDir);
@@ -189,10 +198,10 @@ function removedPairs({ continued }: RestorePlan): readonly Pair[] {
     .sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
-/** All records, followed by an empty one if the bump is a number. Reports the source's revision. */
+/** All records, followed by an empty one unless the bump is `auto`. Reports the source's revision. */
 function* bumpedBatches(
   reader: BboltReader,
-  bump: RevisionBump,
+  bump: Bump,
   onRevision: (revision: number) => void,
 ): Generator<readonly Pair[]> {
   let last = 0;
@@ -206,13 +215,13 @@ function* bumpedBatches(
     if (mark !== undefined) last = Math.max(last, mainRevision(mark));
   }
   onRevision(last);
-  if (bump !== 'auto') yield [[revisionKey(last + bump), new Uint8Array()]];
+  if (bump !== 'auto') yield [[revisionKey(bumpedRevision(last, bump)), new Uint8Array()]];
 }
 
-function bumpMarks(bump: RevisionBump, last: number): MetaChange[] {
+function bumpMarks(bump: Bump, last: number): MetaChange[] {
   if (bump === 0) return [[RAISE_MARK_KEY, undefined]];
   const isAuto = bump === 'auto';
-  const bumped = revisionKey(last + (isAuto ? RESTORE_BUMP : bump));
+  const bumped = revisionKey(bumpedRevision(last, bump));
   const marks: MetaChange[] = [
     [MetaKey.scheduledCompact, bumped],
     [RAISE_MARK_KEY, isAuto ? revisionKey(last) : undefined],

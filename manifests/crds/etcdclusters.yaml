@@ -7575,8 +7575,9 @@ spec:
                         bumpRevision:
                           type: integer
                           description: >-
-                            0 keeps the revision of the backup. Any other value raises it above all
-                            that clients can have seen, and compacts the older ones.
+                            0 keeps the revision of the backup. Any other value raises it to one
+                            from the clock, above all that clients have seen, and compacts the older
+                            ones.
                           minimum: 0
                           maximum: 1000000000000
                           default: 1000000000

@@ -22,7 +22,7 @@ export const RESTORE_SCHEMA: Schema = record(
     ),
     bumpRevision: {
       ...whole(
-        '0 keeps the revision of the backup. Any other value raises it above all that clients can have seen, and compacts the older ones.',
+        '0 keeps the revision of the backup. Any other value raises it to one from the clock, above all that clients have seen, and compacts the older ones.',
         { minimum: 0, maximum: 1_000_000_000_000, default: DEFAULTS.bumpRevision },
       ),
       format: 'int64',

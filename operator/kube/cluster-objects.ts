@@ -98,7 +98,9 @@ export class ClusterObjects {
       secrets: new Map(),
       logins: new Map(),
       ...this.#observeRestoring(cluster),
-      usernames: caches.EtcdUser.ofCluster(namespace, name).filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(usernameOf),
+      usernames: caches.EtcdUser.ofCluster(namespace, name)
+        .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+        .map(usernameOf),
       backups: caches.EtcdBackup.ofCluster(namespace, name),
       schedules: caches.EtcdBackupSchedule.ofCluster(namespace, name),
       clusterDomain: this.#clusterDomain,

@@ -179,14 +179,17 @@ describe('in a folder', () => {
     await report(save('killed.db', bucket()));
     const volume = mkdtempSync(join(folder, 'killed-'));
     const args = ['restore', 'killed.db', ...bucket(), `--directory=${volume}`];
-    await report(args);
+    const first = await report(args);
     // As it is before the last rename.
     rmSync(join(volume, 'restored.json'));
     rmSync(join(volume, 'data/member'), { recursive: true });
     writeFileSync(join(volume, 'data/part'), 'x');
     writeFileSync(join(volume, 'snapshot.part'), 'x');
-    expect(await report(args)).toMatchObject({ revision: 1_000_000_005 });
+    const again = await report(args);
+    expect(again.revision).toBeGreaterThan(Number(first.revision));
     expect(readdirSync(join(volume, 'data'))).toEqual(['member']);
+    // As the operator of release 0.7.0 asks for the same restore.
+    expect(await report([...args, '--bump-revision=1000000000'])).toEqual(again);
   });
 });
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
+import { raisedRevision } from '../../lib/base/revision-raise.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 import { Tool } from '../support/tool-process.ts';
 
@@ -30,7 +31,7 @@ it('a member goes on with its keys, leases and IDs, at a raised revision', async
   const { header: before } = await client.kv.put('a', 'A', { lease });
   expect((await raise.run(['--bump-revision=1000'])).stderr).toContain('the member is running');
   await server.kill();
-  expect((await raise.run([])).stderr).toContain('--bump-revision is required');
+  expect((await raise.run(['--bump-revision=0'])).stderr).toContain('must not be 0');
   expect((await raise.run(['--bump-revision=1000'])).stdout).toBe('{"revision":1002}\n');
   // As a crash between the two renames leaves it, after etcd was started on it once more.
   for (const name of ['replaced', 'raised']) mkdirSync(join(volume, name));
@@ -43,4 +44,10 @@ it('a member goes on with its keys, leases and IDs, at a raised revision', async
     kvs: [{ modRevision: 2, lease }],
   });
   await expect(client.kv.get('a', { revision: 2 })).rejects.toMatchObject({ code: 'compacted' });
+  await server.kill();
+  const ofClock = raisedRevision(0, Date.now());
+  const { revision } = JSON.parse((await raise.run([])).stdout);
+  expect(revision).toBeGreaterThanOrEqual(ofClock);
+  await server.restart();
+  expect((await client.kv.get('a')).header?.revision).toBe(revision);
 });

@@ -14,6 +14,7 @@ import { BACKUP, RestoringWorld } from './restoring-world.ts';
 import { AUTH_SPEC, bringBackUsers } from './users.ts';
 
 const PHASES = ['Fetching', 'Stopping', 'Clearing', 'Starting'] as const;
+const HOUR_MS = 3_600_000;
 const SEEDS = [1, 3];
 const POINTS = PHASES.flatMap((phase) => SEEDS.map((seed) => [phase, seed] as const));
 
@@ -221,6 +222,12 @@ it.each([...seedsOr(101, 110), 45])(
   (seed) => {
     const { world, trace } = running(seed);
     const prng = new Prng(seed);
+    // Half begin with a restore, and in half of those the next one runs on a slow clock.
+    if (seed % 2 === 0) {
+      world.request();
+      settle(world, trace);
+      world.clockBehindMs = seed % 4 === 0 ? HOUR_MS : 0;
+    }
     for (let round = 0; round < 100; round++) {
       if (prng.chance(0.08)) world.request(prng.chance(0.6) ? 'last' : '@abort');
       if (prng.chance(0.1)) world.fetch = prng.chance(0.7) ? 'succeeds' : 'fails';
@@ -239,17 +246,21 @@ it.each([...seedsOr(101, 110), 45])(
   },
 );
 
-it('a second restore exceeds the revision of the first, and brings no deleted user back', () => {
-  const { world, trace } = running();
-  for (const floor of [/--bump-revision=auto/, /--bump-revision=auto","--seen-revision=[1-9]/]) {
-    world.ask('last', trace);
-    world.until(() => world.api.agents.size > 0, trace);
-    expect(JSON.stringify([...world.api.agents.values()])).toMatch(floor);
-    bringBackUsers(world);
-    settle(world, trace);
-    expect([...world.users.tenants, ...world.users.marks]).toEqual(['stayer', 'stayer']);
-  }
-});
+it.each([0, HOUR_MS])(
+  'a second restore on a clock that is %i ms behind exceeds the first, and revives no user',
+  (behindMs) => {
+    const { world, trace } = running();
+    const revisions = [0, behindMs].map((ms) => {
+      world.clockBehindMs = ms;
+      world.ask('last', trace);
+      bringBackUsers(world);
+      settle(world, trace);
+      expect([...world.users.tenants, ...world.users.marks]).toEqual(['stayer', 'stayer']);
+      return world.status.restored.revision;
+    });
+    expect(revisions[1]).toBeGreaterThan(revisions[0]);
+  },
+);
 
 it('works with TLS, users and an archive, and finds earlier IDs by their time', () => {
   const world = new RestoringWorld(new Prng(1), false);

@@ -1,7 +1,8 @@
 // The model with backups in it: Pods that fetch them, the container that restores before a first
 // member, and the old cluster that an abort returns to. It holds the rule that no member is stopped
-// for a restore whose data is not verified.
+// for a restore whose data is not verified, and the rule that no revision is used twice.
 
+import { bumpedRevision } from '../../ctl/utl/revision-bump.ts';
 import type { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdBackup } from '../../operator/api/etcd-backup.ts';
@@ -14,6 +15,8 @@ import { reconcile } from './history.ts';
 import { World } from './world.ts';
 
 const HASH = 7;
+const BACKUP_REVISION = 15;
+const WRITES_PER_SECOND = 1_000;
 
 export const BACKUP: EtcdBackup = {
   apiVersion: API_VERSION,
@@ -52,9 +55,15 @@ export class RestoringWorld extends World {
   /** Members whose volumes such a Pod has filled. */
   readonly #verified: Set<string> = new Set();
   #old: OldCluster | undefined = undefined;
+  /** How far the clock of the containers that restore is behind. */
+  clockBehindMs = 0;
+  /** By first member: the revision that was written to its volume. */
+  readonly #restored: Map<string, number> = new Map();
+  /** The cluster that has had clients last, and the highest revision that they have seen. */
+  #served: { readonly clusterID?: string; readonly revision: number } = { revision: 0 };
 
   constructor(prng: Prng, isFromBackup: boolean = true) {
-    const bootstrap = { restore: { backupName: 'last', bumpRevision: 10 } };
+    const bootstrap = { restore: { backupName: 'last', bumpRevision: 0 } };
     super({ replicas: 3, version: '3.7.0', ...(isFromBackup ? { bootstrap } : {}) }, prng);
   }
 
@@ -78,6 +87,39 @@ export class RestoringWorld extends World {
       else if (restoring.phase === 'Clearing') etcd.list.length = 0;
     }
     super.pass(stepMs);
+    this.#serve(stepMs);
+  }
+
+  #serve(stepMs: number): void {
+    const { clusterID, restored } = this.status;
+    if (clusterID === undefined) return;
+    const seen = this.#served.revision;
+    const isNew = clusterID !== this.#served.clusterID;
+    const revision = isNew ? (restored?.revision ?? BACKUP_REVISION) : seen;
+    if (isNew && revision <= seen) throw new Violation(`revision ${revision} follows ${seen}`);
+    this.#served = { clusterID, revision: revision + (WRITES_PER_SECOND * stepMs) / 1_000 };
+  }
+
+  /** The last words of the container that restores. It leaves data that it finds as it is. */
+  #reportOf(pod: unknown): string {
+    const flag = (name: string): string | undefined =>
+      new RegExp(`"--${name}=([^"]+)`).exec(JSON.stringify(pod))?.[1];
+    const [time, member = '', bump] = ['to-time', 'member', 'bump-revision'].map(flag);
+    const file = /"args":\["restore","([^"]+)/.exec(JSON.stringify(pod))?.[1];
+    const moment = time === 'latest' ? 'the end of the archive' : `the archive at ${time}`;
+    const seenRevision = Number(flag('seen-revision') ?? 0);
+    const clock = { wallMs: this.nowMs - this.clockBehindMs, seenRevision };
+    const revision =
+      this.#restored.get(member) ??
+      bumpedRevision(BACKUP_REVISION, bump === 'auto' ? clock : Number(bump));
+    this.#restored.set(member, revision);
+    return JSON.stringify({ name: time === undefined ? file : moment, revision, hash: HASH });
+  }
+
+  #told(pod: Pod): Pod {
+    const hasRun = this.etcd.processes.has(pod.metadata.name) && isRestoring(pod);
+    if (pod.status === undefined || !hasRun) return pod;
+    return { ...pod, status: { ...pod.status, report: this.#reportOf(pod) } };
   }
 
   #bringBack({ clusterId, list, acknowledged }: OldCluster): void {
@@ -88,7 +130,11 @@ export class RestoringWorld extends World {
   override observe(ageRounds: number): Observed | undefined {
     const plain = super.observe(ageRounds);
     if (plain === undefined) return undefined;
-    const seen = { ...plain, restorePods: this.#restorePods() };
+    const { revision } = this.#served;
+    const statuses = new Map(
+      [...plain.statuses].map(([name, answer]) => [name, { ...answer, revision }] as const),
+    );
+    const seen = { ...plain, statuses, restorePods: this.#restorePods() };
     const { metadata, status } = seen.cluster;
     const isAgain = metadata.annotations?.[ANNOTATION_RESTORE] ?? status?.restoring;
     if (isAgain === undefined && status?.clusterID !== undefined) return seen;
@@ -100,7 +146,7 @@ export class RestoringWorld extends World {
     const isUp = [...seen.statuses.values()].some(({ kind }) => kind === 'answered');
     return {
       ...seen,
-      pods: seen.pods.map((pod) => (this.etcd.processes.has(pod.metadata.name) ? told(pod) : pod)),
+      pods: seen.pods.map((pod) => this.#told(pod)),
       restoring: {
         agentImage: 'agent',
         ...(backup === undefined ? {} : { backup }),
@@ -115,7 +161,7 @@ export class RestoringWorld extends World {
       // A Pod of a member has more; the planner reads what is here.
       return {
         ...pod,
-        status: { report: reportOf(pod), ...FETCHES[this.fetch] },
+        status: { report: this.#reportOf(pod), ...FETCHES[this.fetch] },
       } as unknown as Pod;
     });
   }
@@ -157,19 +203,6 @@ export class RestoringWorld extends World {
   reason(): string | undefined {
     return findCondition(this.status.conditions, 'Progressing')?.reason;
   }
-}
-
-/** With the last words of the container that ran before etcd, if it had one. */
-function told(pod: Pod): Pod {
-  if (pod.status === undefined || !isRestoring(pod)) return pod;
-  return { ...pod, status: { ...pod.status, report: reportOf(pod) } };
-}
-
-function reportOf(pod: unknown): string {
-  const time = /--to-time=([^"]+)/.exec(JSON.stringify(pod))?.[1];
-  const file = /"args":\["restore","([^"]+)/.exec(JSON.stringify(pod))?.[1];
-  const moment = time === 'latest' ? 'the end of the archive' : `the archive at ${time}`;
-  return JSON.stringify({ name: time === undefined ? file : moment, revision: 15, hash: HASH });
 }
 
 export function isRestoring({ spec }: Pod): boolean {

@@ -541,7 +541,7 @@ export interface EtcdClusterSpec {
       readonly file?: string;
       /** Moment to restore from the archive in s3, azure or volume (spec.archive of the old cluster), like 2026-12-24T14:00:00Z, or latest. */
       readonly toTime?: string;
-      /** 0 keeps the revision of the backup. Any other value raises it above all that clients can have seen, and compacts the older ones. */
+      /** 0 keeps the revision of the backup. Any other value raises it to one from the clock, above all that clients have seen, and compacts the older ones. */
       readonly bumpRevision?: number;
     };
     /** A running etcd, the source, that the members join and then replace. Its fields may be changed later. */

@@ -77,7 +77,7 @@ export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod
   if (found?.kind !== 'found' || notBootstrapped(view) !== member) return pod;
   const image = view.observed.restoring?.agentImage ?? '';
   const request = { place: member.place, source: found.source, image, login: ownLogin(view) };
-  return withRestore(pod, request, view.context);
+  return withRestore(pod, { ...request, seenRevision: highestRevision(view) }, view.context);
 }
 
 /** Delays latching the cluster ID until the member has exactly the restored data. */
@@ -120,4 +120,12 @@ export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches
 
 export function sourceOfRestoring(source: NonNullable<Restoring['source']>): RestoreSource {
   return { ...source, bucket: bucketIn(source) };
+}
+
+/** Members that do not answer have had at least the revision of the last restore. */
+export function highestRevision({ members, cluster }: ClusterView): number {
+  const answered = members.map(({ answer, isForeign }) =>
+    isForeign ? 0 : (answer?.revision ?? 0),
+  );
+  return Math.max(cluster.status?.restored?.revision ?? 0, ...answered);
 }

@@ -8,7 +8,7 @@ import { parseDuration, parseTime } from '../../api/time.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
 import { buildFetchAgent } from '../../specs/restoring-pod.ts';
 import { agentEnd, restoredBy, whyUnproven } from '../backups/report.ts';
-import { type Restoring, sourceOfRestoring } from '../backups/restore.ts';
+import { highestRevision, type Restoring, sourceOfRestoring } from '../backups/restore.ts';
 import { ownLogin } from '../users/auth.ts';
 import { ARCHIVE_WRITE_MS, RESTORE_REFUSALS_MAX, RESTORE_START_MS_MAX } from '../view/limits.ts';
 import { outcomeOf } from '../view/outcomes.ts';
@@ -136,12 +136,4 @@ function podAction(view: ClusterView, restoring: Restoring, claim: PersistentVol
     event: normal('PodCreated', `started ${pod.metadata.name} to fetch ${restoring.request}`),
     refusal: warning('PodNotCreated', `${pod.metadata.name} was not started`),
   };
-}
-
-/** Members that do not answer have had at least the revision of the last restore. */
-function highestRevision({ members, cluster }: ClusterView): number {
-  const answered = members.map(({ answer, isForeign }) =>
-    isForeign ? 0 : (answer?.revision ?? 0),
-  );
-  return Math.max(cluster.status?.restored?.revision ?? 0, ...answered);
 }

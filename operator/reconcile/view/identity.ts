@@ -118,10 +118,10 @@ export function isOfCluster({ metadata }: PersistentVolumeClaim, context: Cluste
 }
 
 /** The UIDs of the deleted clusters whose volumes this one has adopted and still uses. */
-export function originsOf(
-  { claims, cluster }: ObservedObjects): ReadonlySet<string> {
+export function originsOf({ claims, cluster }: ObservedObjects): ReadonlySet<string> {
   const origins = claims.flatMap(({ metadata: { labels = {}, annotations = {} } }) => {
-    const isUsed = labels[LABEL_CLUSTER_UID] === cluster.metadata.uid && !(LABEL_RELEASED in labels);
+    const isUsed =
+      labels[LABEL_CLUSTER_UID] === cluster.metadata.uid && !(LABEL_RELEASED in labels);
     return isUsed ? (annotations[ANNOTATION_ADOPTED_FROM] ?? []) : [];
   });
   return new Set(origins);

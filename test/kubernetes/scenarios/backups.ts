@@ -1,7 +1,7 @@
 // The scenario of backups (S30): a cluster that is written to is saved outside of itself,
 // lost, and comes back with everything that was acknowledged; of the backup before an upgrade
 // (S11b); and of the restore in place (S30c).
-import { CLOCK_REVISION_MIN } from '../../../lib/base/limits.ts';
+import { RESTORE_BUMP } from '../../../lib/base/limits.ts';
 import type { EtcdBackup } from '../../../operator/api/etcd-backup.ts';
 import { ANNOTATION_RESTORE } from '../../../operator/api/labels.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
@@ -47,7 +47,7 @@ const saved: Scenario = {
       await callWith(stage, 'main-client-tls');
       const took = await stage.ready(3, 150_000);
       const { revision = 0 } = stage.cluster().status?.restored ?? {};
-      if (revision < CLOCK_REVISION_MIN)
+      if (revision < 1000 * RESTORE_BUMP)
         throw new Error(`the revision is ${revision}: clients would not notice`);
       return `a backup in S3, and Ready ${took.toFixed(1)} s after it was asked for`;
     });

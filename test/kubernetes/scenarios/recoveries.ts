@@ -2,7 +2,7 @@
 // a quorum that is lost for good (S9b), a database that is full of history (S15).
 
 import { isEtcdError } from '../../../lib/base/errors.ts';
-import { CLOCK_REVISION_MIN } from '../../../lib/base/limits.ts';
+import { RESTORE_BUMP } from '../../../lib/base/limits.ts';
 import { ANNOTATION_RECOVER_QUORUM } from '../../../operator/api/labels.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
@@ -49,7 +49,7 @@ const quorumRecovered: Scenario = {
     if (!volumes.every((uid) => now.has(uid))) throw new Error('a volume was deleted');
     const { kv } = stage.client(survivor);
     const { revision = 0 } = (await kv.get('any')).header ?? {};
-    if (revision < CLOCK_REVISION_MIN) throw new Error(`revision ${revision} is issued again`);
+    if (revision < 1000 * RESTORE_BUMP) throw new Error(`revision ${revision} is issued again`);
     const after = stage.ids();
     // A flag that stayed would throw the others out again.
     await stage.losePod(survivor);
