@@ -107,6 +107,11 @@ export function buildFetchAgent(
   return agentPod(metadata, { ...agent, access: { ...agent.access, volumes } });
 }
 
+/** Identifies what a Pod is to do. The revision that it must exceed rises with every write. */
+export function withoutSeenRevision({ spec }: AgentPod): string {
+  return JSON.stringify(spec).replace(/"--seen-revision=\d+"/, '');
+}
+
 function restoreAgent(
   { place, source, image, login, seenRevision }: RestoreRequest,
   context: ClusterContext,

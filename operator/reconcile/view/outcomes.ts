@@ -14,6 +14,7 @@ import {
 import type { ObjectMeta } from '../../api/meta.ts';
 import type { Action, ActionKind } from '../../model/action.ts';
 import type { Outcome, Outcomes, Refusal } from '../../model/outcome.ts';
+import { withoutSeenRevision } from '../../specs/restoring-pod.ts';
 import {
   HELD_AFTER_MS,
   POD_HELD_AFTER_MS,
@@ -195,12 +196,16 @@ function subjectOf(action: Action): Subject | undefined {
     case 'patchPod':
       return subject('Pod', action, [action.uid, action.labels, action.annotations]);
     case 'createAgent':
-      return subject('Pod', action.pod.metadata, action.pod.spec);
+      return subject('Pod', action.pod.metadata, withoutSeenRevision(action.pod));
     case 'deletePod':
     case 'deleteAgent':
       return subject('Pod', action, action.uid);
     case 'labelClaim':
-      return subject('PersistentVolumeClaim', action, [action.uid, action.labels]);
+      return subject('PersistentVolumeClaim', action, [
+        action.uid,
+        action.labels,
+        action.annotations,
+      ]);
     case 'deleteClaim':
       return subject('PersistentVolumeClaim', action, action.uid);
     case 'deleteBudget':
