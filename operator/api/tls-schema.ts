@@ -60,7 +60,7 @@ export const TLS_SCHEMA: Schema = record(
         "With clientCertAuth: the certificate is required, but its common name is no user, so clients log in with a password. Clients of the JSON gateway need this. It is etcd's --trusted-ca-file without --client-cert-auth.",
       ),
       reloadWithin: text(
-        'Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed.',
+        'Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. With 0s it also ignores clients that are still connected.',
         { pattern: DURATION_PATTERN, maxLength: 16, default: DEFAULTS.reloadWithin },
       ),
       names: list(

@@ -10,13 +10,22 @@ export interface LoadedCertificate {
   readonly use: LoadedAs;
   /** SHA-256, hexadecimal. */
   readonly fingerprint: string;
+  readonly notAfterMs?: number;
 }
 
-/** The last connection whose client presented a certificate from this CA. */
+/** The last use of a certificate from this CA; the current time while its client is connected. */
 export interface Handshake {
   readonly surface: Surface;
   readonly issuer: string;
   readonly atMs: number;
+}
+
+/** A client with an open connection. Members name them only while they trust several CAs. */
+export interface ConnectedClient {
+  readonly issuer: string;
+  /** The common name of its certificate. */
+  readonly name: string;
+  readonly address: string;
 }
 
 /** When a port was last used with or without TLS; the current time while a client is connected. */
@@ -31,6 +40,7 @@ export interface LoadedCertificates {
   readonly isTold: boolean;
   readonly certificates: readonly LoadedCertificate[];
   readonly handshakes: readonly Handshake[];
+  readonly clients: readonly ConnectedClient[];
   /** Empty for images that do not report connections. */
   readonly lastCalls: readonly LastCall[];
 }

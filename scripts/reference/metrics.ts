@@ -15,7 +15,7 @@ import { ABSENT_METRICS, DIFFERENT_METRICS } from './metric-differences.ts';
 
 const INTRODUCTION = `\`/metrics\` serves them on the client port and on \`--listen-metrics-urls\`. [Monitoring](../monitoring.md) says which to watch; the
 operator has [its own](../operator/metrics.md). These appear with the first event that they count:
-\`etcd_debugging_server_alarms\`, \`etcd_server_learner_promote_failures\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.
+\`etcd_debugging_server_alarms\`, \`etcd_server_learner_promote_failures\`, \`etcd_server_tls_connected_client_info\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.
 Those of peers, users, quotas, the audit log and the archive exist while these features are in use.`;
 
 export async function metricsPage(): Promise<string> {

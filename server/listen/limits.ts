@@ -106,6 +106,8 @@ export const CHAIN_LENGTH_MAX = 16;
 
 /** CAs listed in the metrics. A cluster has one or two; a public bundle has over a hundred. */
 export const AUTHORITIES_SHOWN_MAX = 16;
+/** Connected clients that the metrics name for each CA. Others follow as these leave. */
+export const CLIENTS_SHOWN_MAX = 16;
 
 /** Writes of SOCKET_BUFFER_BYTES that follow each other within a turn: 2 to 4 ms. */
 export const RESUMED_WRITES_MAX = 16;

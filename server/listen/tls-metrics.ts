@@ -3,10 +3,11 @@
 // client presents a certificate from the old one.
 
 import { X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
-import type { Counter, Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
-import { AUTHORITIES_SHOWN_MAX, CHAIN_LENGTH_MAX } from './limits.ts';
+import type { Counter, Gauge, Labels, MetricRegistry } from '../../lib/base/metrics.ts';
+import { AUTHORITIES_SHOWN_MAX, CHAIN_LENGTH_MAX, CLIENTS_SHOWN_MAX } from './limits.ts';
 
 const LOADED = {
   name: 'etcd_server_tls_certificate_expiration_timestamp_seconds',
@@ -18,7 +19,11 @@ const HANDSHAKES = {
 };
 const LAST = {
   name: 'etcd_server_tls_last_handshake_timestamp_seconds',
-  help: 'The last handshake for each CA, Unix time.',
+  help: 'The last handshake for each CA, Unix time; on a client port, now while a connection is open.',
+};
+const CONNECTED = {
+  name: 'etcd_server_tls_connected_client_info',
+  help: 'Connected clients of each CA by common name and address, while several CAs are trusted.',
 };
 
 /** The role of a loaded certificate. */
@@ -30,6 +35,15 @@ type OtherIssuer = 'none' | 'other';
 interface Seen {
   readonly count: Counter;
   readonly last: Gauge;
+  /** One entry for each open connection of a client. */
+  readonly open: Set<Client>;
+}
+
+interface Client {
+  readonly name: string;
+  readonly address: string;
+  /** After this it cannot connect again, whichever CAs are trusted, and so no longer counts. */
+  readonly notAfterMs: number;
 }
 
 export class TlsMetrics {
@@ -40,6 +54,8 @@ export class TlsMetrics {
   readonly #loaded: Map<CertificateUse, { readonly pem: string; readonly prints: string[] }>;
   /** By fingerprint of the authority. */
   readonly #seen: Map<string, Seen>;
+  /** The series of CONNECTED. */
+  readonly #shown: Labels[] = [];
 
   /** `endpoint` is "client" or "peer". */
   constructor(registry: MetricRegistry, endpoint: string, clock: Clock) {
@@ -48,6 +64,8 @@ export class TlsMetrics {
     this.#clock = clock;
     this.#loaded = new Map();
     this.#seen = new Map();
+    registry.markPrivate(CONNECTED.name);
+    registry.beforePrint(() => this.#showOpen());
   }
 
   /** Replaces the certificates reported for this use. */
@@ -72,18 +90,51 @@ export class TlsMetrics {
   }
 
   /** A handshake has succeeded. */
-  count(certificate: DetailedPeerCertificate | undefined): void {
+  count(certificate: DetailedPeerCertificate | undefined, socket: Socket): void {
     const issuer = this.#issuerOf(certificate);
-    const { count, last } = this.#seen.get(issuer) ?? this.#begin(issuer);
+    const { count, last, open } = this.#seen.get(issuer) ?? this.#begin(issuer);
     count.inc();
+    this.#touch(last);
+    // A connected client may never have read its new files. Peers do, and then make a handshake.
+    if (this.#endpoint !== 'client' || certificate === undefined || socket.destroyed) return;
+    const name = String(certificate.subject?.CN ?? '');
+    const client = {
+      name,
+      address: socket.remoteAddress ?? '',
+      notAfterMs: Date.parse(certificate.valid_to),
+    };
+    open.add(client);
+    socket.once('close', () => {
+      if (open.delete(client)) this.#touch(last);
+    });
+  }
+
+  #touch(last: Gauge): void {
     last.set(Math.floor(this.#clock.wallMs() / 1000));
+  }
+
+  #showOpen(): void {
+    for (const labels of this.#shown.splice(0)) this.#registry.remove(CONNECTED.name, labels);
+    const isRotating = (this.#loaded.get('authority')?.prints.length ?? 0) > 1;
+    for (const [issuer, { last, open }] of this.#seen) {
+      for (const client of open) if (client.notAfterMs <= this.#clock.wallMs()) open.delete(client);
+      if (open.size > 0) this.#touch(last);
+      if (!isRotating) continue;
+      const clients = new Map([...open].map((each) => [`${each.address} ${each.name}`, each]));
+      for (const { name, address } of [...clients.values()].slice(0, CLIENTS_SHOWN_MAX)) {
+        const labels = { endpoint: this.#endpoint, issuer, name, address };
+        this.#registry.gauge(CONNECTED.name, CONNECTED.help, labels).set(1);
+        this.#shown.push(labels);
+      }
+    }
   }
 
   #begin(issuer: string): Seen {
     const labels = { endpoint: this.#endpoint, issuer };
-    const seen = {
+    const seen: Seen = {
       count: this.#registry.counter(HANDSHAKES.name, HANDSHAKES.help, labels),
       last: this.#registry.gauge(LAST.name, LAST.help, labels),
+      open: new Set(),
     };
     this.#seen.set(issuer, seen);
     return seen;

@@ -77,7 +77,7 @@ export function createTlsServer(options: TlsServerOptions): Server {
 type Certificate = DetailedPeerCertificate | undefined;
 
 function accept(options: TlsServerOptions, socket: TLSSocket, certificate: Certificate): void {
-  options.files.metrics?.count(certificate);
+  options.files.metrics?.count(certificate, socket);
   options.onConnection(socket);
 }
 

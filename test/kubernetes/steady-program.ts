@@ -39,6 +39,7 @@ export class SteadyProgram {
   readonly #isRolled: boolean;
   readonly #stopping: AbortController;
   #running: Promise<unknown>;
+  #isRestartDue = false;
 
   constructor(access: () => Promise<Access>, isRolled = false) {
     this.#failures = [];
@@ -58,6 +59,11 @@ export class SteadyProgram {
     });
   }
 
+  /** Replaces the lasting client with one that has the files of the moment. */
+  restart(): void {
+    this.#isRestartDue = true;
+  }
+
   /** Resolves with what it has done. Throws when it has noticed something. */
   async stop(): Promise<string> {
     this.#stopping.abort();
@@ -73,7 +79,8 @@ export class SteadyProgram {
     let lasting = first;
     for (let turn = 0; !this.#stopping.signal.aborted; turn++) {
       const access = await this.#access();
-      if (lasting.isSecure !== (access.tls !== undefined)) {
+      if (this.#isRestartDue || lasting.isSecure !== (access.tls !== undefined)) {
+        this.#isRestartDue = false;
         // As a program does that is rolled out anew: the next one stands before the last one goes.
         const next = await this.#last(access);
         await this.#end(lasting);

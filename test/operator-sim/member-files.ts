@@ -4,7 +4,11 @@
 // of its own.
 
 import { Prng } from '../../lib/base/prng.ts';
-import type { LoadedCertificate, LoadedCertificates } from '../../operator/model/loaded.ts';
+import type {
+  ConnectedClient,
+  LoadedCertificate,
+  LoadedCertificates,
+} from '../../operator/model/loaded.ts';
 import { Violation } from './etcd-model.ts';
 import type { Secret } from './secrets.ts';
 import type { World } from './world.ts';
@@ -30,6 +34,10 @@ const PEER = 'main-peer-tls';
 const PEER_CLIENT = 'main-peer-client-tls';
 
 export class MemberFiles {
+  /** Programs that stay connected. */
+  clients: readonly ConnectedClient[] = [];
+  /** When the CAs expire, as members report it. */
+  authoritiesEndMs: number | undefined = undefined;
   /** Members that tell what they have loaded; the others are etcd's own. */
   isTold: boolean;
   readonly #prng: Prng;
@@ -71,7 +79,8 @@ export class MemberFiles {
   loaded(name: string): LoadedCertificates | undefined {
     const held = this.#held.get(name);
     if (held === undefined) return undefined;
-    if (!this.isTold) return { isTold: false, certificates: [], handshakes: [], lastCalls: [] };
+    if (!this.isTold)
+      return { isTold: false, certificates: [], handshakes: [], clients: [], lastCalls: [] };
     const certificates: LoadedCertificate[] = [
       ...shown(held.files.get(SERVER), 'client'),
       ...shown(held.files.get(PEER), 'peer'),
@@ -82,7 +91,11 @@ export class MemberFiles {
       },
     ];
     const lastCalls = [{ surface: 'client', isSecure: false, atMs: 0 }] as const;
-    return { isTold: true, certificates, handshakes: [], lastCalls };
+    const { clients } = this;
+    const atMs = Number.MAX_SAFE_INTEGER;
+    const handshakes = clients.map(({ issuer }) => ({ surface: 'client', issuer, atMs }) as const);
+    const dated = certificates.map((each) => ({ ...each, notAfterMs: this.authoritiesEndMs }));
+    return { isTold: true, certificates: dated, handshakes, clients, lastCalls };
   }
 
   /** Whoever calls can be called back: everybody trusts what everybody shows. */

@@ -194,7 +194,7 @@ export interface EtcdClusterSpec {
       readonly clientCertAuth?: boolean;
       /** With clientCertAuth: the certificate is required, but its common name is no user, so clients log in with a password. Clients of the JSON gateway need this. It is etcd's --trusted-ca-file without --client-cert-auth. */
       readonly ignoreCommonName?: boolean;
-      /** Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. */
+      /** Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. With 0s it also ignores clients that are still connected. */
       readonly reloadWithin?: string;
       /** Additional DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it. */
       readonly names?: readonly string[];

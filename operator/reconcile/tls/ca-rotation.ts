@@ -6,8 +6,9 @@
 //    Retire    the old one is no longer trusted
 //
 // A step begins when every member is ready and reports that it has loaded the files of the previous
-// step. Clients cannot be queried, and are given spec.tls.client.reloadWithin. etcd's own image
-// reads CAs only at startup, so its Pods are rolled, once in Overlap and once in Retire.
+// step. Clients are given spec.tls.client.reloadWithin, and Reissue waits for those that still use
+// an old certificate (old-clients.ts). etcd's own image reads CAs only at startup, so its Pods are
+// rolled, once in Overlap and once in Retire.
 //
 // The desired state is read from the Secrets in every round, so the cause of a new CA does not
 // matter: a request, an aging or lost CA, or a CA that the user supplied.
@@ -27,7 +28,7 @@ import {
   type Surface,
   tlsSecretNames,
 } from '../../api/tls.ts';
-import { type Action, inChain, normal } from '../../model/action.ts';
+import { type Action, inChain, normal, warning } from '../../model/action.ts';
 import type { LoadedAs, LoadedCertificates } from '../../model/loaded.ts';
 import type { PresentSecret } from '../../model/secrets.ts';
 import {
@@ -40,6 +41,7 @@ import {
 } from '../view/authorities.ts';
 import { FILES_ARRIVE_MS } from '../view/limits.ts';
 import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
+import { namesOfOldClients, whyOldClients, whyServerKept } from './old-clients.ts';
 
 export interface Rotation {
   readonly phase: RotationPhase;
@@ -49,6 +51,8 @@ export interface Rotation {
   readonly waitsFor: string;
   /** The user aborted the rotation: both CAs remain trusted, and it does not advance. */
   readonly isAborted: boolean;
+  /** Members keep their old certificate on the client port, for clients of the old CA. */
+  readonly keepsServer?: true;
 }
 
 /** A time rather than an empty text, for which 0.6.0 would wait without end after a rollback. */
@@ -95,15 +99,32 @@ export function rotationOf(view: ClusterView): Rotation | undefined {
   if (before === undefined) return at('Reissue');
   if (before.phase === 'Overlap') {
     const held = whyNotTrusted(view, sides) ?? whyNotReloaded(view, started);
-    return held === undefined ? at('Reissue') : at('Overlap', held);
+    return held === undefined ? reissuing(view, sides, at('Reissue')) : at('Overlap', held);
   }
-  if (isOld) return at('Reissue');
+  if (isOld) return reissuing(view, sides, at('Reissue'));
   if (before.phase === 'Reissue') {
-    const held = whyNotShown(view, sides, before.since) ?? whyInUse(view, sides, before.since);
+    const { since } = at('Reissue');
+    const held =
+      whyNotShown(view, sides, since) ??
+      whyOldClients(view, sides, since) ??
+      whyNotReloaded(view, since);
     return held === undefined ? at('Retire') : at('Reissue', held);
   }
   const held = isSpare ? WRITTEN : whyNotTrusted(view, sides);
   return held === undefined ? undefined : at('Retire', held);
+}
+
+/** The members' certificate on the client port is reissued last. */
+function reissuing(view: ClusterView, sides: readonly Side[], rotation: Rotation): Rotation {
+  const held = whyServerKept(view, sides, rotation.since);
+  if (held === undefined) return rotation;
+  const server = leafOf(view, tlsSecretNames(view.context.name).server);
+  const isWritten = !some(
+    sides,
+    ({ wanted }, { uid, certificate }) =>
+      uid !== server?.uid && !wanted.includes(certificate.signer),
+  );
+  return { ...rotation, keepsServer: true, ...(isWritten && { waitsFor: held }) };
 }
 
 /** True if Retire dropped a CA that an abort must restore. */
@@ -158,7 +179,12 @@ export function noteRotation(view: ClusterView): readonly Action[] {
   const phase = rotationOf(view)?.phase;
   if (phase === before) return [];
   const message = phase === undefined ? 'certificate authorities have been replaced' : TOLD[phase];
-  return [{ kind: 'recordEvent', event: normal('AuthorityRotation', message) }];
+  const late = phase === 'Retire' ? namesOfOldClients(view, sidesOf(view)) : undefined;
+  const event =
+    late === undefined
+      ? normal('AuthorityRotation', message)
+      : warning('AuthorityRotation', `${message}; these clients cannot connect again: ${late}`);
+  return [{ kind: 'recordEvent', event }];
 }
 
 function some(sides: readonly Side[], holds: (side: Side, leaf: Leaf) => boolean): boolean {
@@ -228,29 +254,6 @@ function whyNotReloaded(
   const waitMs = spec.tls.client?.reloadWithinMs ?? 0;
   if (nowMs - (parseTime(since) ?? nowMs) >= waitMs) return undefined;
   return `clients to read their files again, for ${formatDuration(waitMs)}`;
-}
-
-/** Why clients may still need the old CAs. */
-function whyInUse(
-  view: ClusterView,
-  sides: readonly Side[],
-  since: string | undefined,
-): string | undefined {
-  const held = whyNotReloaded(view, since);
-  const side = sides.find(({ surface }) => surface === 'client');
-  if (held !== undefined || side === undefined) return held;
-  const waitMs = view.spec.tls.client?.reloadWithinMs ?? 0;
-  const old = memberLeaf(view, side)?.trusted.filter((print) => !side.wanted.includes(print)) ?? [];
-  const late = view.members.filter(({ name }) =>
-    view.observed.loaded
-      ?.get(name)
-      ?.handshakes.some(
-        ({ surface, issuer, atMs }) =>
-          surface === 'client' && old.includes(issuer) && view.nowMs - atMs < waitMs,
-      ),
-  );
-  if (late.length === 0) return undefined;
-  return `clients of ${namesOf(late)}, which still present certificates from the old CA`;
 }
 
 /** Without a CA file, etcd does not request client certificates. */

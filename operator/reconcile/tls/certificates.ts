@@ -160,6 +160,9 @@ function reissueReason(
   const isOld = isDue(seen, view.nowMs);
   // After an abort, reissue only certificates that are due for renewal.
   if (rotation?.isAborted === true && !isOld) return undefined;
+  const isServer = template.metadata.name === tlsSecretNames(view.context.name).server;
+  const hasNames = seen.template === template.metadata.annotations?.[ANNOTATION_APPLIED_HASH];
+  if (rotation?.keepsServer === true && isServer && hasNames) return undefined;
   if ('source' in template) {
     const source = view.observed.secrets.get(template.source);
     const print = source?.kind === 'present' ? source.certificate?.fingerprint : undefined;
@@ -170,8 +173,7 @@ function reissueReason(
   if (wanted?.includes(seen.certificate?.signer ?? '') !== true) {
     return 'renewed by the new CA';
   }
-  const isSame = seen.template === template.metadata.annotations?.[ANNOTATION_APPLIED_HASH];
-  return isSame ? undefined : 'renewed for other names';
+  return hasNames ? undefined : 'renewed for other names';
 }
 
 function surfaceOf({ context }: ClusterView, { metadata }: Template): Surface {

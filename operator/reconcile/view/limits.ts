@@ -203,3 +203,15 @@ export const CONDITION_AGE_MS_MAX = 30_000;
 
 /** Time for members on adopted volumes to start, before the status mentions deleting their data. */
 export const ADOPTED_START_MS = 120_000;
+
+/** Clients that a condition names as holding up a CA rotation. More would not be read. */
+export const CLIENTS_NAMED_MAX = 5;
+
+/**
+ * How long clients of an old CA can hold up its rotation. Certificates of 90 days are renewed with
+ * 30 left, so theirs are still valid then.
+ */
+export const OLD_CLIENTS_WAIT_MS_MAX: number = 28 * 86_400_000;
+
+/** That wait also ends this long before the old CA or the members' old certificate expires. */
+export const OLD_CLIENTS_MARGIN_MS = 86_400_000;

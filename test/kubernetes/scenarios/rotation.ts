@@ -1,6 +1,7 @@
 // The scenarios of authorities that are replaced under a running cluster while a program calls
 // it: those of the operator (S22c) and those behind cert-manager (S22d).
 import type { TlsOptions } from '../../../client/tls.ts';
+import { findCondition } from '../../../operator/api/conditions.ts';
 import { ANNOTATION_ROTATE_CA } from '../../../operator/api/labels.ts';
 import { recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { seconds, until } from '../../support/until.ts';
@@ -14,6 +15,8 @@ import { callWith, materialIn } from './tls.ts';
 const ROTATION_MS_MAX = 300_000;
 /** Programs of these scenarios read their files at each connection. */
 const RELOAD_WITHIN = '5s';
+/** How long the program with the lasting connection is left to hold up the rotation. */
+const HELD_MS = 10_000;
 
 const rotated: Scenario = {
   id: 'S22c',
@@ -74,6 +77,8 @@ async function rotate(stage: Stage, begin: () => Promise<void>): Promise<string>
   const sinceMs = performance.now();
   await begin();
   let called: TlsOptions | undefined;
+  let heldSinceMs: number | undefined;
+  let isRestarted = false;
   await until(
     'all trust the new authorities alone',
     async () => {
@@ -81,6 +86,13 @@ async function rotate(stage: Stage, begin: () => Promise<void>): Promise<string>
       const now = await materialIn(stage, 'main-client-tls');
       if (called?.cert !== now.cert || called?.ca !== now.ca) stage.observer.probes.encrypt(now);
       called = now;
+      const { message = '' } =
+        findCondition(stage.cluster().status?.conditions, 'RotatingAuthorities') ?? {};
+      if (message.includes('clients of the old CA: "root" at ')) heldSinceMs ??= performance.now();
+      if (!isRestarted && performance.now() - (heldSinceMs ?? Infinity) > HELD_MS) {
+        program.restart();
+        isRestarted = true;
+      }
       const after = await authorities(stage);
       const isNew = after.every((text, index) => text !== before[index] && isOne(text));
       return isNew && stage.cluster().status?.caRotation === undefined;
@@ -89,6 +101,7 @@ async function rotate(stage: Stage, begin: () => Promise<void>): Promise<string>
   );
   const tookMs = performance.now() - sinceMs;
   const told = await program.stop();
+  if (!isRestarted) throw new Error('the rotation did not wait for the connected program');
   if (stage.voters().some((name, index) => stage.life(name) !== lives[index])) {
     throw new Error('a member was restarted');
   }

@@ -36,6 +36,7 @@ interface Rig {
   readonly port: number;
   /** Lines of the metrics that are about TLS, without their common beginning. */
   readonly metrics: () => readonly string[];
+  readonly pass: (ms: number) => void;
   readonly trust: (...authorities: readonly string[]) => void;
 }
 
@@ -68,7 +69,14 @@ async function start(): Promise<Rig> {
       .split('\n')
       .filter((line) => line.startsWith('etcd_server_tls_'))
       .map((line) => line.slice('etcd_server_tls_'.length));
-  return { port: portOf(listeners.urls[1]), metrics, trust };
+  return {
+    port: portOf(listeners.urls[1]),
+    metrics,
+    trust,
+    pass: (ms) => {
+      nowMs += ms;
+    },
+  };
 }
 
 /** Undefined when the member ends the connection. */
@@ -119,6 +127,35 @@ test('a file of authorities that changes holds for new connections, and is told 
   expect(handshakes(metrics())).toEqual([counted(NEW, 2)]);
   // What was let in by the old one stays.
   expect(first === undefined ? false : await ask(first)).toBe(true);
+});
+
+test('an open connection is a use of its authority, and is named while there are two', async () => {
+  const { port, metrics, trust } = await start();
+  const last = (seconds: number): string =>
+    `last_handshake_timestamp_seconds{endpoint="client",issuer="${OLD}"} ${seconds}`;
+  const named = () => metrics().filter((line) => line.startsWith('connected_client_info'));
+  const sockets = [await open(port, 'client'), await open(port, 'client')];
+  trust('ca.crt');
+  expect([metrics().includes(last(1002)), named()]).toEqual([true, []]);
+  trust('ca.crt', 'stranger-ca.crt');
+  await expect.poll(named).toHaveLength(1);
+  expect(named()[0]).toMatch(new RegExp(`address="127.0.0.1".*issuer="${OLD}",name="\\w.*"} 1$`));
+  for (const socket of sockets) socket?.destroy();
+  await expect.poll(named).toEqual([]);
+  trust('ca.crt', 'stranger-ca.crt');
+  expect(metrics()).toContain(last(1003));
+});
+
+test('an open connection is no use of its authority once its certificate has expired', async () => {
+  const { port, metrics, trust, pass } = await start();
+  const socket = await open(port, 'client');
+  trust('ca.crt', 'stranger-ca.crt');
+  pass(Date.parse(new X509Certificate(read('client.crt')).validTo));
+  expect(metrics()).toContain(
+    `last_handshake_timestamp_seconds{endpoint="client",issuer="${OLD}"} 1001`,
+  );
+  expect(metrics().join()).not.toContain('connected_client_info');
+  socket?.destroy();
 });
 
 test('the certificate that is shown is told of with its end', async () => {

@@ -5126,7 +5126,7 @@ spec:
                           description: >-
                             Time that clients may take to reload renewed files. A CA rotation waits
                             this long before the new CA signs, and again before the old CA is
-                            removed.
+                            removed. With 0s it also ignores clients that are still connected.
                           pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                           maxLength: 16
                           default: 5m
