@@ -1,12 +1,15 @@
 // The scenarios in which the specification changes: while a learner cannot start (S2), again
 // and again (S3), in configuration and version (S11), in size (S13), away (S16) and back (S23); and
 // in what there is beside members (S22).
+import { LABEL_RELEASED } from '../../../operator/api/labels.ts';
+import { claimName } from '../../../operator/api/names.ts';
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { until } from '../../support/until.ts';
 import { leaderOf } from '../oracle.ts';
 import { hasExpressions, refuses } from '../rules.ts';
 import type { Scenario } from '../scenario.ts';
 import { CLUSTER, type Stage } from '../stage.ts';
+import { callWith } from './tls.ts';
 
 /** The operator gives a learner ten minutes to start, and waits a minute before the next. */
 const JOIN_DEADLINE_MS = 600_000;
@@ -228,9 +231,9 @@ const deletion: Scenario = {
   ends: 'gone',
   play: async (stage) => {
     const operator = await stage.settle(3);
-    const [first = '', second = ''] = stage.voters();
-    stage.take(...stage.voters());
-    for (const name of [first, second]) await stage.world.crashLoop(stage.member(name));
+    const voters = stage.voters();
+    stage.take(...voters);
+    for (const name of voters.slice(0, 2)) await stage.world.crashLoop(stage.member(name));
     await stage.says('Available', { status: 'False', reason: 'QuorumLost' });
     await stage.writer.stop();
     await stage.told();
@@ -243,6 +246,12 @@ const deletion: Scenario = {
     await stage.startOperator();
     const took = await isGone(stage);
     if (!same(claimUids(stage), kept)) throw new Error('volumes went');
+    // Or the next cluster would adopt them.
+    const metadata = { labels: { [LABEL_RELEASED]: 'true' } };
+    for (const name of voters) {
+      const path = `${stage.core}/persistentvolumeclaims/${claimName(name)}`;
+      await stage.world.kube.patch(path, { metadata });
+    }
     stage.oracle.forgetCluster();
     await stage.create({
       replicas: 1,
@@ -278,6 +287,37 @@ const adoption: Scenario = {
     if (!same(stage.ids(), ids)) throw new Error('the members are others');
     if (stage.cluster().status?.clusterID !== clusterId) throw new Error('another cluster');
     return `Ready after ${took.toFixed(1)} s`;
+  },
+};
+
+const encryptedAdoption: Scenario = {
+  id: 'S23d',
+  title: 'a cluster in plain text returns on its volumes with TLS, and once more with new CAs',
+  needs: ['operator'],
+  play: async (stage) => {
+    await stage.settle(3);
+    const [ids, voters] = [stage.ids(), stage.voters()];
+    await stage.writer.stop();
+    const times: string[] = [];
+    for (const step of ['with TLS', 'with new CAs']) {
+      stage.take(...voters);
+      await stage.told();
+      await stage.delete();
+      await isGone(stage);
+      // They go with their owner where there is a garbage collector.
+      await stage.world.kube.delete(`${stage.core}/secrets?labelSelector=etcd-ts.io%2Fcluster`);
+      stage.oracle.forgetCluster();
+      await stage.create({ replicas: 3, tls: { client: { auto: true }, peer: { auto: true } } });
+      await callWith(stage, 'main-client-tls');
+      const took = await stage.within(200_000, 'both ports have only TLS', () => {
+        const { encrypted = [], opened } = stage.observer.now.status ?? {};
+        return encrypted.length === 2 && opened === undefined;
+      });
+      times.push(`${step}: ${(took + (await stage.ready(3, 150_000))).toFixed(1)} s`);
+      stage.giveBack(...voters);
+      if (!same(stage.ids(), ids)) throw new Error('the members are others');
+    }
+    return times.join(', ');
   },
 };
 
@@ -337,5 +377,6 @@ export const CHANGE_SCENARIOS: readonly Scenario[] = [
   sizes,
   deletion,
   adoption,
+  encryptedAdoption,
   memberServices,
 ];
