@@ -3,6 +3,7 @@
 import { OPERATOR_USER, ROOT } from './auth.ts';
 import type { API_VERSION } from './etcd-cluster.ts';
 import type { EtcdUserSpec, EtcdUserStatus } from './gen/etcd-user.ts';
+import { fingerprint } from './hash.ts';
 import type { ObjectMeta } from './meta.ts';
 import { parseQuantity } from './quantity.ts';
 import { checkSchema, type Problem } from './schema.ts';
@@ -20,12 +21,28 @@ export type PermissionSpec = NonNullable<EtcdUserSpec['permissions']>[number];
 
 export const USER_FINALIZER = 'etcd-ts.io/user';
 
+const OWN_SECRET_MESSAGE =
+  'the operator creates a Secret of this name itself; rename yours, or set spec.secretName in a new EtcdUser';
+
 export function usernameOf({ metadata, spec }: EtcdUser): string {
   return spec.username ?? metadata.name;
 }
 
 export function userSecretName({ metadata, spec }: EtcdUser): string {
   return spec.secretName ?? `${metadata.name}-etcd`;
+}
+
+/** Empty for a certificate that names no user. */
+export function commonNameOf(user: EtcdUser): string {
+  return user.spec.certificate?.omitCommonName === true ? '' : usernameOf(user);
+}
+
+/**
+ * The user's Certificate of cert-manager, and the Secret of that. It depends on the UID, so that no
+ * user gets the certificate of an earlier one with its name.
+ */
+export function userRequestName({ metadata, spec }: EtcdUser): string {
+  return `${spec.clusterName}-user-${fingerprint(metadata.uid)}`;
 }
 
 export function validateUser(user: EtcdUser): readonly Problem[] {
@@ -37,6 +54,9 @@ export function validateUser(user: EtcdUser): readonly Problem[] {
   return [
     ...tenancyProblems(user.spec),
     ...(isReserved ? [{ path: 'spec.username', message }] : []),
+    ...(user.spec.passwordSecret?.name === userSecretName(user)
+      ? [{ path: 'spec.passwordSecret', message: OWN_SECRET_MESSAGE }]
+      : []),
     ...(user.spec.secretKeys ?? []).flatMap(({ name }, index) =>
       RESERVED_KEYS.includes(name)
         ? [{ path: `spec.secretKeys[${index}]`, message: RESERVED_KEY_MESSAGE }]

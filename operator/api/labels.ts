@@ -84,6 +84,10 @@ export const ANNOTATION_QUOTA_MODE = 'etcd-ts.io/default-quota-mode';
 export const ANNOTATION_FILES = 'etcd-ts.io/files';
 /** On an EtcdUser's Secret: the keys that the operator keeps there beside the credentials. */
 export const ANNOTATION_EXTRA_KEYS = 'etcd-ts.io/extra-keys';
+/** On the same Secret: the labels and annotations that come from spec.secretTemplate. */
+export const ANNOTATION_EXTRA_METADATA = 'etcd-ts.io/extra-metadata';
+/** On an EtcdUser: changing the value requests a new certificate. */
+export const ANNOTATION_RENEW = 'etcd-ts.io/renew';
 /** On a hibernated EtcdCluster: the number of members to resume with. */
 export const ANNOTATION_AWAKE = 'etcd-ts.io/replicas-awake';
 

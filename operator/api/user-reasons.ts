@@ -1,7 +1,8 @@
 // Condition reasons of EtcdUser. docs/operator/conditions.md is generated from them.
 
 export const USER_CONDITION_MEANINGS = {
-  Ready: 'On an EtcdUser: the user matches its spec in etcd, and its Secret exists.',
+  Ready:
+    'On an EtcdUser: the user matches its spec in etcd, and its Secret has all that is needed to connect.',
 } as const;
 export type UserConditionType = keyof typeof USER_CONDITION_MEANINGS;
 
@@ -13,15 +14,18 @@ export const USER_REASONS = {
     'The EtcdCluster does not answer; the message says why. The operator retries. Ready turns Unknown for a user that was ready and cannot be checked.',
   ClusterTakingOver:
     'The EtcdCluster is taking over another cluster. Users, limits and quotas wait until that is done.',
-  AuthNotEnabled: 'The EtcdCluster has authentication disabled. Set its spec.auth.enabled.',
+  AuthNotEnabled:
+    'The EtcdCluster has authentication disabled, so credentials would give access to all keys. Run the command in the message.',
   UsernameTaken:
     'Another EtcdUser has this username on the same cluster, and keeps it. Delete one, or create another with its own username.',
   SecretTaken:
     'There is a Secret with the name in the message that does not belong to this EtcdUser. It is left alone. Delete it, or create another EtcdUser with its own secretName.',
   SecretInvalid:
-    'The Secret of this EtcdUser has no usable password. Delete it: the operator creates a new one.',
+    'The Secret in the message is missing or has no usable password. Correct it. The last valid password stays in effect.',
+  CertificateMissing:
+    'Members require a certificate, and the Secret of this EtcdUser has no valid one. The message says what the operator needs to add it.',
   SecretKeyUnavailable:
-    'The user exists, but spec.secretKeys copies a key that its Secret does not have. The TLS settings of the EtcdCluster decide whether users get a password, a certificate or no Secret. Change those, or spec.secretKeys.',
+    'The user exists, but spec.secretKeys copies a key that its Secret does not have. Certificates exist only with TLS on the client port. Enable that, or change spec.secretKeys.',
   LimitsUnsupported:
     'The user exists, but the members run Go etcd or an older etcd-ts, which enforce no limits or quotas. Change the image, or remove spec.limits and spec.quotas.',
   InvalidSpec: 'The specification breaks a rule, named in the message.',

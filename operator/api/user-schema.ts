@@ -3,13 +3,25 @@
 import { CONDITION_SCHEMA } from './condition-schema.ts';
 import { PERMISSIONS_MAX, SECRET_KEYS_MAX, USERNAME_LENGTH_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
-import { type CelRule, keyedList, list, record, type Schema, text, whole } from './schema.ts';
+import {
+  type CelRule,
+  flag,
+  keyedList,
+  labelMap,
+  list,
+  record,
+  type Schema,
+  stringMap,
+  text,
+  whole,
+} from './schema.ts';
 import {
   LIMITS_SCHEMA,
   QUOTAS_SCHEMA,
   QUOTAS_STATUS_SCHEMA,
   USAGE_SCHEMA,
 } from './tenant-schema.ts';
+import { DURATION_PATTERN } from './time.ts';
 
 const KEY = { maxLength: 1024 } as const;
 
@@ -37,7 +49,7 @@ const PERMISSION = record(
 
 const ENDPOINT_KEYS = ['endpoints', 'host', 'port'];
 const LOGIN_KEYS = ['username', 'password', 'ca.crt', 'tls.crt', 'tls.key'];
-/** The keys with credentials. former.crt holds the CAs that a rotation has retired. */
+/** The keys with credentials. Releases up to 0.7.0 wrote former.crt. */
 export const CREDENTIAL_KEYS: readonly string[] = [...LOGIN_KEYS, 'former.crt'];
 export const RESERVED_KEYS: readonly string[] = [...ENDPOINT_KEYS, ...CREDENTIAL_KEYS];
 export const RESERVED_KEY_MESSAGE = 'the operator writes a key of this name itself';
@@ -56,6 +68,22 @@ const SECRET_KEY = record(
     ],
   },
 );
+
+const CERTIFICATE = record('The certificate in the Secret, if the client port has TLS.', {
+  duration: text('Its lifetime (default: 2160h). It is renewed after two thirds of that.', {
+    pattern: DURATION_PATTERN,
+    maxLength: 16,
+    'x-kubernetes-validations': [
+      {
+        rule: "duration(self) >= duration('1h') && duration(self) <= duration('87600h')",
+        message: 'must be between 1h and 87600h',
+      },
+    ],
+  }),
+  omitCommonName: flag(
+    'The certificate names no user, and programs log in with the password. Clients of the JSON gateway, such as Patroni, need this: etcd refuses their certificates otherwise.',
+  ),
+});
 
 /** Changing these would leave the old user in etcd, or the old Secret with its credentials. */
 const FIXED: readonly CelRule[] = ['clusterName', 'username', 'secretName'].map((field) => ({
@@ -78,8 +106,18 @@ export const USER_SPEC_SCHEMA: Schema = record(
     secretName: objectName(
       'Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd").',
     ),
+    secretTemplate: record('Labels and annotations for that Secret.', {
+      labels: labelMap('Labels; those of the operator take precedence.'),
+      annotations: stringMap('Annotations; those of the operator take precedence.'),
+    }),
+    passwordSecret: record(
+      'Your own Secret in the same namespace, with the password under the key password (default: a generated one). A new password takes effect within a minute.',
+      { name: objectName('Name.') },
+      { required: ['name'] },
+    ),
+    certificate: CERTIFICATE,
     secretKeys: keyedList(
-      'Further keys of the Secret, for programs that expect other names. They follow each renewal. Any list, also an empty one, adds endpoints, host and port to a Secret of release 0.6.0 or earlier.',
+      'Further keys of the Secret, for programs that expect other names. They follow each renewal.',
       SECRET_KEY,
       { key: 'name', maxItems: SECRET_KEYS_MAX },
     ),

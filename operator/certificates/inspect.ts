@@ -53,6 +53,15 @@ export function readBundle(pem: string): readonly X509Certificate[] {
   });
 }
 
+/** The CA of a PEM bundle that can sign with this key at this time. */
+export function signerOf(authorities: string, key: string, nowMs: number): string | undefined {
+  return readBundle(authorities)
+    .filter(({ ca, validTo }) => ca && Date.parse(validTo) > nowMs)
+    .filter(({ publicKey }) => ['rsa', 'ec'].includes(publicKey.asymmetricKeyType ?? ''))
+    .find((authority) => fits(authority, key))
+    ?.toString();
+}
+
 function fits(certificate: X509Certificate, key: string): boolean {
   try {
     return certificate.checkPrivateKey(createPrivateKey(key));
@@ -82,7 +91,10 @@ function hasSigned(authority: X509Certificate, certificate: X509Certificate): bo
 }
 
 function factsOf(certificate: X509Certificate, signer: X509Certificate): CertificateFacts {
+  // Node's type is wrong: an empty subject is undefined.
+  const commonName = /^CN=(.*)$/m.exec(certificate.subject ?? '')?.[1];
   return {
+    ...(commonName && { commonName }),
     fingerprint: fingerprintOf(certificate.fingerprint256),
     signer: fingerprintOf(signer.fingerprint256),
     notBeforeMs: Date.parse(certificate.validFrom),

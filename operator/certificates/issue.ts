@@ -21,7 +21,9 @@ export interface KeyPair {
 }
 
 const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2';
+const RSA_WITH_SHA256 = '1.2.840.113549.1.1.11';
 const COMMON_NAME = '2.5.4.3';
+const ORGANIZATION = '2.5.4.10';
 
 type Library = typeof Schema & typeof X509;
 
@@ -39,10 +41,9 @@ export async function issueCertificate(
   const signer = authority === undefined ? undefined : new X509Certificate(authority.certificate);
   const signingKey = authority === undefined ? privateKey : createPrivateKey(authority.key);
   const body = toBeSigned(library, template, { publicKey, signer, nowMs });
-  const signatureAlgorithm = new library.AlgorithmIdentifier({ algorithm: ECDSA_WITH_SHA256 });
   const certificate = new library.Certificate({
     tbsCertificate: body,
-    signatureAlgorithm,
+    signatureAlgorithm: body.signature,
     signatureValue: bytesOf(sign('sha256', encode(library, body), signingKey)),
   });
   return {
@@ -64,6 +65,7 @@ function toBeSigned(
 ): X509.TBSCertificate {
   const { AlgorithmIdentifier, AsnConvert, Certificate, SubjectPublicKeyInfo, Validity } = library;
   const subject = nameOf(library, template.commonName);
+  const parent = signer && AsnConvert.parse(signer.raw, Certificate).tbsCertificate;
   const endMs = Math.min(
     nowMs + template.lifetimeMs,
     signer === undefined ? Infinity : Date.parse(signer.validTo),
@@ -71,11 +73,12 @@ function toBeSigned(
   return new library.TBSCertificate({
     version: library.Version.v3,
     serialNumber: serialNumber(),
-    signature: new AlgorithmIdentifier({ algorithm: ECDSA_WITH_SHA256 }),
-    issuer:
-      signer === undefined
-        ? subject
-        : AsnConvert.parse(signer.raw, Certificate).tbsCertificate.subject,
+    signature: new AlgorithmIdentifier(
+      signer?.publicKey.asymmetricKeyType === 'rsa'
+        ? { algorithm: RSA_WITH_SHA256, parameters: null }
+        : { algorithm: ECDSA_WITH_SHA256 },
+    ),
+    issuer: parent?.subject ?? subject,
     validity: new Validity({
       notBefore: new Date(nowMs - BACKDATED_MS),
       notAfter: new Date(endMs),
@@ -84,14 +87,14 @@ function toBeSigned(
     subjectPublicKeyInfo: AsnConvert.parse(spki(publicKey), SubjectPublicKeyInfo),
     extensions: extensionsOf(library, template, {
       own: keyId(publicKey),
-      signers: keyId(signer === undefined ? publicKey : signer.publicKey),
+      signers: parent === undefined ? keyId(publicKey) : keyIdIn(library, parent),
     }),
   });
 }
 
 interface KeyIds {
   readonly own: Uint8Array;
-  readonly signers: Uint8Array;
+  readonly signers: Uint8Array | undefined;
 }
 
 function extensionsOf(
@@ -114,7 +117,7 @@ function extensionsOf(
     ...(uses.includes('serverAuth') ? [library.id_kp_serverAuth] : []),
     ...(uses.includes('clientAuth') ? [library.id_kp_clientAuth] : []),
   ];
-  const signer = new library.KeyIdentifier(signers);
+  const keyIdentifier = signers && new library.KeyIdentifier(signers);
   return new library.Extensions([
     extension(
       library.id_ce_basicConstraints,
@@ -129,10 +132,14 @@ function extensionsOf(
       ? []
       : [extension(library.id_ce_subjectAltName, alternativeNames(library, names))]),
     extension(library.id_ce_subjectKeyIdentifier, new library.SubjectKeyIdentifier(own)),
-    extension(
-      library.id_ce_authorityKeyIdentifier,
-      new AuthorityKeyIdentifier({ keyIdentifier: signer }),
-    ),
+    ...(keyIdentifier === undefined
+      ? []
+      : [
+          extension(
+            library.id_ce_authorityKeyIdentifier,
+            new AuthorityKeyIdentifier({ keyIdentifier }),
+          ),
+        ]),
   ]);
 }
 
@@ -145,9 +152,11 @@ function alternativeNames(library: Library, names: readonly string[]): object {
   );
 }
 
+/** A subject must not be empty, so one without a common name has an organization. */
 function nameOf(library: Library, commonName: string): X509.Name {
-  const value = new library.AttributeValue({ utf8String: commonName });
-  const attribute = new library.AttributeTypeAndValue({ type: COMMON_NAME, value });
+  const value = new library.AttributeValue({ utf8String: commonName || 'etcd-ts' });
+  const type = commonName === '' ? ORGANIZATION : COMMON_NAME;
+  const attribute = new library.AttributeTypeAndValue({ type, value });
   return new library.Name([new library.RelativeDistinguishedName([attribute])]);
 }
 
@@ -162,6 +171,15 @@ function spki(key: KeyObject): Buffer {
 /** The key identifier, which links a certificate to its CA. */
 function keyId(key: KeyObject): Uint8Array {
   return createHash('sha256').update(spki(key)).digest().subarray(0, 20);
+}
+
+/** A CA's own key identifier, which each tool derives in its own way. */
+function keyIdIn(library: Library, { extensions }: X509.TBSCertificate): Uint8Array | undefined {
+  const found = extensions?.find(({ extnID }) => extnID === library.id_ce_subjectKeyIdentifier);
+  if (found === undefined) return undefined;
+  return new Uint8Array(
+    library.AsnConvert.parse(found.extnValue, library.SubjectKeyIdentifier).buffer,
+  );
 }
 
 /** Positive, and without a leading zero byte. */

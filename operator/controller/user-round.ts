@@ -1,6 +1,7 @@
 // Runs one round for a cluster's EtcdUsers. Each is checked against the caches, and queried in etcd
 // if it is new, changed or not recently checked. A failure for one user does not block the others.
 
+import { assert } from '../../lib/base/assert.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { anySignal } from '../../lib/process/any-signal.ts';
 import { findCondition } from '../api/conditions.ts';
@@ -9,10 +10,11 @@ import type { EtcdUser } from '../api/etcd-user.ts';
 import { canonicalJson } from '../api/hash.ts';
 import { type EventText, normal, warning } from '../model/action.ts';
 import type { ClusterKey, MemberEndpoint } from '../model/observed.ts';
-import type { KnownUser, ObservedUser, UserAct, UserStep } from '../model/users.ts';
-import { credentialsOf } from '../reconcile/users/credentials.ts';
+import type { KnownUser, UserAct, UserSecrets, UserStep } from '../model/users.ts';
+import { hasPassword, keepSecret } from '../reconcile/users/credentials.ts';
 import { accountOf, judgeUser, planUser, unavailable } from '../reconcile/users/plan.ts';
 import { hasTenancy } from '../reconcile/users/tenancy.ts';
+import { problemWithTls } from '../reconcile/users/user-certificate.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   KUBE_ACTION_DEADLINE_MS,
@@ -32,12 +34,7 @@ import { endpointsOf, type RoundResult } from './round.ts';
 /** The Kubernetes operations for users, implemented in operator/kube. */
 export interface UserPort {
   observe(key: ClusterKey): { readonly cluster?: EtcdCluster; readonly users: readonly EtcdUser[] };
-  /** Reads the user's Secret for the given kind of credentials. */
-  secretsOf(
-    user: EtcdUser,
-    credentials: 'certificate' | 'password',
-    signal: AbortSignal,
-  ): Promise<Pick<ObservedUser, 'login' | 'certificate' | 'example'>>;
+  secretsOf(user: EtcdUser, cluster: EtcdCluster, signal: AbortSignal): Promise<UserSecrets>;
   perform(
     user: EtcdUser,
     act: Exclude<UserAct, { readonly kind: 'changeAuth' }>,
@@ -105,54 +102,61 @@ export async function runUserRound(
 
 /** Resolves with the number of actions, counting a status write as one. */
 async function reconcileUser(ports: UserRoundPorts, work: Work): Promise<number> {
-  const { clock, looked } = ports;
-  const { known, signals } = work;
-  const { uid = '' } = known.user.metadata;
-  const judged = judgeUser(known, clock.nowMs());
-  const state = judged === undefined ? await stateOf(ports, work) : '';
+  const step = judgeUser(work.known, ports.clock.nowMs());
+  if (step === undefined) return await checkUser(ports, work);
+  ports.looked.delete(work.known.user.metadata.uid ?? '');
+  return await carryOut(ports, work, step);
+}
+
+/** Reads the Secrets in every round, and the account when it is due or something has changed. */
+async function checkUser(ports: UserRoundPorts, work: Work): Promise<number> {
+  const { users, member, clock, looked } = ports;
+  const { known, endpoints, signals } = work;
+  const { user, cluster } = known;
+  assert(cluster !== undefined, 'a user without a cluster has been judged');
+  const within = (limitMs: number): AbortSignal =>
+    anySignal([signals.stopping, clock.deadline(limitMs)]);
+  const seen = {
+    ...known,
+    ...(await users.secretsOf(user, cluster, within(KUBE_READ_DEADLINE_MS))),
+  };
+  const state = stateOf(seen, clock.nowMs());
+  const { uid = '' } = user.metadata;
   const last = looked.get(uid);
   // A look that cannot wait for the next round is due now.
-  const freshMs = lookMsOf(known.user) - USER_ROUND_MS;
+  const freshMs = lookMsOf(user) - USER_ROUND_MS;
   const isFresh = last?.state === state && Math.abs(clock.nowMs() - last.atMs) < freshMs;
-  if (judged === undefined && isReady(known.user) && isFresh) return 0;
-  const step = judged ?? planUser(await ask(ports, work), clock.nowMs());
+  if (isReady(user) && isFresh) return 0;
+  const asked = { ...accountOf(user, hasPassword(seen)), isProbed: seen.secret.kind === 'missing' };
+  const account = await signals.awaitMembers(
+    member.account(endpoints, asked, within(MEMBERSHIP_CHANGE_DEADLINE_MS)),
+  );
+  const step = planUser({ ...seen, account }, clock.nowMs());
+  if (step.acts.length === 0) looked.set(uid, { atMs: clock.nowMs(), state });
+  else looked.delete(uid);
+  return await carryOut(ports, work, step);
+}
+
+async function carryOut(ports: UserRoundPorts, work: Work, step: UserStep): Promise<number> {
+  const { known, signals } = work;
   work.hasChanges = step.acts.length > 0;
   for (const act of step.acts) {
     if (signals.stopping.aborted) return 0;
     await perform(ports, work, act);
     ports.users.recordEvent(known.user, act.event);
   }
-  if (judged === undefined && step.acts.length === 0) {
-    looked.set(uid, { atMs: clock.nowMs(), state });
-  } else {
-    looked.delete(uid);
-  }
   const isWritten = await writeStatus(ports, work, step);
   return step.acts.length + (isWritten ? 1 : 0);
 }
 
 /**
- * A user is checked at once when this changes: its Secret follows the scheme and each step of a CA
- * rotation, its password follows the Secret, and a restore brings back an earlier account.
+ * A user is checked at once when this changes: its password follows the Secret, the Secret has
+ * work to be done or a problem to be reported, and a restore brings back an earlier account.
  */
-async function stateOf({ users, clock }: UserRoundPorts, work: Work): Promise<string> {
-  const { user, cluster } = work.known;
-  const { caRotation, encrypted, clusterID } = cluster?.status ?? {};
-  const hasPassword = cluster !== undefined && credentialsOf(cluster) === 'password';
-  const signal = anySignal([work.signals.stopping, clock.deadline(KUBE_READ_DEADLINE_MS)]);
-  const { login } = hasPassword ? await users.secretsOf(user, 'password', signal) : {};
-  return JSON.stringify([caRotation?.phase, encrypted, clusterID, login]);
-}
-
-async function ask({ users, member, clock }: UserRoundPorts, work: Work): Promise<ObservedUser> {
-  const { known, endpoints, signals } = work;
-  const deadline = clock.deadline(MEMBERSHIP_CHANGE_DEADLINE_MS);
-  const signal = anySignal([signals.stopping, deadline]);
-  const credentials = known.cluster === undefined ? 'brought' : credentialsOf(known.cluster);
-  const secrets =
-    credentials === 'brought' ? {} : await users.secretsOf(known.user, credentials, signal);
-  const account = await signals.awaitMembers(member.account(endpoints, accountOf(known), signal));
-  return { ...known, ...secrets, account };
+function stateOf(seen: KnownUser & UserSecrets, nowMs: number): string {
+  const { cluster, secret, given } = seen;
+  const work = [keepSecret(seen, nowMs).length, problemWithTls(seen, nowMs)];
+  return JSON.stringify([cluster?.status?.clusterID, secret, given, work]);
 }
 
 async function perform(ports: UserRoundPorts, work: Work, act: UserAct): Promise<void> {

@@ -27,15 +27,22 @@ export class CertManager {
     const { namespace = 'default', uid = '' } = cluster.metadata;
     const names = requestsOf(cluster);
     const found = await Promise.all(
-      names.map(async (name): Promise<readonly [string, ObservedRequest]> => {
-        try {
-          return [name, await this.#look({ ...placeOf(namespace), name }, uid, signal)];
-        } catch (error) {
-          return [name, { kind: 'unknown', message: errorText(error) }];
-        }
-      }),
+      names.map(async (name) => [name, await this.look({ namespace, name }, uid, signal)] as const),
     );
     return new Map(found);
+  }
+
+  /** Reads one Certificate and checks its owner. Never throws: errors yield `unknown`. */
+  async look(
+    { namespace, name }: { readonly namespace: string; readonly name: string },
+    ownerUid: string,
+    signal: AbortSignal,
+  ): Promise<ObservedRequest> {
+    try {
+      return await this.#look({ ...placeOf(namespace), name }, ownerUid, signal);
+    } catch (error) {
+      return { kind: 'unknown', message: errorText(error) };
+    }
   }
 
   /** Throws isForeign if a Certificate of this name has another owner. */

@@ -7,12 +7,16 @@ import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { sourceRootOf } from '../api/takeover.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
-import type { ObservedExtras } from '../model/secrets.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
-import { extrasIn, withExtras } from './extra-keys.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
-import { type SecretDecoder, SecretReader, secretsIn, secretValue } from './secret-reader.ts';
+import {
+  type SecretDecoder,
+  SecretReader,
+  secretsIn,
+  secretText,
+  secretValue,
+} from './secret-reader.ts';
 
 export interface Login {
   readonly user: string;
@@ -24,8 +28,6 @@ interface Known {
   /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
-  readonly version: string | undefined;
-  readonly extras?: ObservedExtras;
 }
 
 type LoginAct = KubeAct & { readonly kind: 'createLogin' };
@@ -60,9 +62,8 @@ export class LoginSecrets {
     place: { readonly namespace: string; readonly name: string },
     { user, ownerUid }: { readonly user: string; readonly ownerUid: string | undefined },
     signal: AbortSignal,
-    ageMs?: number,
   ): Promise<ObservedLogin> {
-    const found = await this.#reader.look(place, loginOf(user), signal, ageMs);
+    const found = await this.#reader.look(place, loginOf(user), signal);
     if (found.kind !== 'present') return found;
     const { login: _, ownerUid: owner, ...facts } = found.content;
     return { kind: 'present', isOwn: owner === ownerUid, ...facts };
@@ -78,22 +79,35 @@ export class LoginSecrets {
     this.#reader.forget(secret);
   }
 
-  async create({ metadata, user, extras }: LoginAct, signal: AbortSignal): Promise<void> {
+  /** Caches the password of a Secret that was read elsewhere. */
+  remember(
+    place: { readonly namespace: string; readonly name: string },
+    user: string,
+    raw: unknown,
+  ): void {
+    this.#reader.remember(place, loginOf(user), raw);
+  }
+
+  async create({ metadata, user }: LoginAct, signal: AbortSignal): Promise<void> {
     const { namespace = 'default', name } = metadata;
-    const password = randomBytes(PASSWORD_BYTES).toString('base64url');
-    const data = { username: secretValue(user), password: secretValue(password) };
+    const data = { username: secretValue(user), password: secretValue(newPassword()) };
     const answer = await this.#api.create(
       secretsIn(namespace),
       {
         apiVersion: 'v1',
         kind: 'Secret',
         type: 'kubernetes.io/basic-auth',
-        ...withExtras({ metadata, data }, extras, undefined),
+        metadata,
+        data,
       },
       signal,
     );
     this.#reader.remember({ namespace, name }, loginOf(user), answer);
   }
+}
+
+export function newPassword(): string {
+  return randomBytes(PASSWORD_BYTES).toString('base64url');
 }
 
 function loginOf(user: string): SecretDecoder<Known> {
@@ -102,14 +116,10 @@ function loginOf(user: string): SecretDecoder<Known> {
 
 function decodeLogin(raw: unknown, user: string): Known {
   const data = recordAt(raw, 'data');
-  const [name, password = ''] = ['username', 'password'].map((key) => {
-    const found = textAt(data, key);
-    return found === undefined ? undefined : Buffer.from(found, 'base64').toString();
-  });
-  const problem = problemWith({ name, password }, user);
+  const [name, password = ''] = ['username', 'password'].map((key) => secretText(data, key));
+  const problem = problemWithLogin({ name, password }, user);
   const found = problem === undefined ? { login: { user, password } } : { problem };
-  const version = textAt(recordAt(raw, 'metadata'), 'resourceVersion');
-  return { ownerUid: ownerUidOf(raw), version, ...found, ...extrasIn(raw) };
+  return { ownerUid: ownerUidOf(raw), ...found };
 }
 
 export function ownerUidOf(raw: unknown): string | undefined {
@@ -117,7 +127,7 @@ export function ownerUidOf(raw: unknown): string | undefined {
   return textAt(owners.find(({ controller }) => controller === true) ?? {}, 'uid');
 }
 
-function problemWith(
+export function problemWithLogin(
   { name, password }: { readonly name: string | undefined; readonly password: string },
   user: string,
 ): string | undefined {

@@ -1,5 +1,6 @@
 // Reads Secrets by name and caches them briefly, without an informer. The caller supplies the
 // decoder.
+import { type Json, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { SECRET_AGE_MS, SECRET_UNUSED_MS, SECRETS_KNOWN_MAX } from './limits.ts';
@@ -98,6 +99,12 @@ export class SecretReader<Content> {
 
 export function secretsIn(namespace: string): Place {
   return { apiVersion: 'v1', plural: 'secrets', namespace };
+}
+
+/** Decodes a value of a Secret's data. */
+export function secretText(data: Json, name: string): string | undefined {
+  const found = textAt(data, name);
+  return found === undefined ? undefined : Buffer.from(found, 'base64').toString();
 }
 
 /** Encodes a value for a Secret's data. */

@@ -12,10 +12,15 @@ import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../model/secrets.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
-import { extrasIn, withExtras } from './extra-keys.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
-import { type SecretLook, SecretReader, secretsIn, secretValue } from './secret-reader.ts';
+import {
+  type SecretLook,
+  SecretReader,
+  secretsIn,
+  secretText,
+  secretValue,
+} from './secret-reader.ts';
 
 /** The PEM data for a TLS client. */
 export interface CallMaterial {
@@ -120,7 +125,7 @@ export class TlsSecrets {
     const place = secretsIn(namespace);
     const known = before === undefined ? {} : { uid, resourceVersion: before.resourceVersion };
     const metadata = { ...template.metadata, ...known };
-    const body = withExtras({ metadata, data }, act.extras, before?.facts.extras);
+    const body = { metadata, data };
     const answer =
       before === undefined
         ? await this.#api.create(place, secretOf(body), signal)
@@ -179,15 +184,15 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
   if (before?.resourceVersion === resourceVersion) return before;
   const data = recordAt(raw, 'data');
   const [certificate, key, authorities] = ['tls.crt', 'tls.key', 'ca.crt'].map((name) =>
-    decode(data, name),
+    secretText(data, name),
   );
   const owner = listAt(metadata, 'ownerReferences').find(({ controller }) => controller === true);
   const annotations = recordAt(metadata, 'annotations');
   const template = textAt(annotations, ANNOTATION_APPLIED_HASH);
   const request = textAt(annotations, ANNOTATION_ROTATE_CA);
   const cluster = textAt(recordAt(metadata, 'labels'), LABEL_CLUSTER);
-  const former = decode(data, FORMER) ?? '';
-  const pemLists = Object.keys(data).filter((name) => decode(data, name)?.includes(PEM_LIST));
+  const former = secretText(data, FORMER) ?? '';
+  const pemLists = Object.keys(data).filter((name) => secretText(data, name)?.includes(PEM_LIST));
   return {
     resourceVersion,
     ownerUid: textAt(owner ?? {}, 'uid'),
@@ -200,7 +205,6 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
       ...inspect({ certificate, key, authorities }),
       former: fingerprintsOf(former),
       ...(pemLists.length === 0 ? {} : { pemLists }),
-      ...extrasIn(raw),
     },
     // Frozen, so that the clients of a cluster share one TLS context.
     material: Object.freeze({ ca: authorities ?? '', cert: certificate ?? '', key: key ?? '' }),
@@ -226,9 +230,4 @@ function pairOf({ material }: Known): KeyPair {
 
 function secretOf(body: object): Json {
   return { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', ...body };
-}
-
-function decode(data: Json, name: string): string | undefined {
-  const found = textAt(data, name);
-  return found === undefined ? undefined : Buffer.from(found, 'base64').toString();
 }

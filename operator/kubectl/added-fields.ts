@@ -40,7 +40,11 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   '0.5.0': [],
   '0.6.0': [],
   '0.7.0': ['EtcdUser.spec.secretKeys'],
-  '0.8.0': [],
+  '0.8.0': [
+    'EtcdUser.spec.certificate',
+    'EtcdUser.spec.passwordSecret',
+    'EtcdUser.spec.secretTemplate',
+  ],
 };
 
 /** Fields that a rollback may drop, since they affect neither access nor stored data. */
@@ -54,6 +58,7 @@ const HARMLESS: readonly string[] = [
   'spec.maintenance.window',
   'spec.options.quotaMode',
   'spec.pod.antiAffinity',
+  'spec.secretTemplate',
   'spec.service.aliases',
 ];
 
@@ -63,11 +68,13 @@ const NO_AGE = 'supports neither encryption nor Azure';
 const CONSEQUENCES: Readonly<Record<string, string>> = {
   audit: 'has no audit log',
   azure: NO_AGE,
+  certificate: 'renews with its default duration and a common name, which the JSON gateway refuses',
   compress: 'does not support compression, so an archive also needs a new folder',
   crlSecretRef: 'accepts revoked certificates, so replace the CA first',
   encryption: NO_AGE,
   endRevokedStreams: 'keeps the watches of deleted users open',
   ignoreCommonName: "takes a certificate's common name for a user, also if it is root",
+  passwordSecret: 'keeps the last password, and no longer follows your Secret',
   quotas: 'has no quotas',
   secretKeys: 'does not renew these keys, so programs must first use the standard ones',
 };

@@ -170,7 +170,7 @@ export class ClusterUsers {
     { auth }: EtcdClient,
     {
       way,
-      account: { user, secret, role },
+      account: { user, secret, role, isProbed },
       isEnabled,
     }: { readonly way: Way; readonly account: Account; readonly isEnabled: boolean },
     signal: AbortSignal,
@@ -181,7 +181,8 @@ export class ClusterUsers {
         ? undefined
         : await orNothing(auth.roleGet(role, { signal }), 'roleNotFound'),
     ];
-    const password = secret === undefined ? undefined : this.#passwordOf(secret);
+    const probe = isProbed === true ? { password: randomUUID() } : undefined;
+    const password = secret === undefined ? probe : this.#passwordOf(secret);
     const canTry = isEnabled && found !== undefined && password !== undefined;
     const permissions = own?.perm.map(({ permType, key, rangeEnd }) => ({
       key: hex(key),

@@ -16,7 +16,7 @@ import type { AgentPod } from './backups.ts';
 import type { CertificateRequest } from './cert-manager.ts';
 import type { MaintenanceWork } from './maintenance.ts';
 import type { Alarm } from './observed.ts';
-import type { CertificateCopy, CertificateTemplate, ExtraKeys } from './secrets.ts';
+import type { CertificateCopy, CertificateTemplate } from './secrets.ts';
 
 export interface EventText {
   readonly type: 'Normal' | 'Warning';
@@ -91,7 +91,6 @@ type Act =
       readonly isTrustOnly?: true;
       /** Drops the other trusted CAs, or restores those dropped last. By default they are kept. */
       readonly others?: 'dropped' | 'restored';
-      readonly extras?: ExtraKeys;
     }
   /** Makes the cluster the owner of an ownerless object that has its labels. */
   | {
@@ -104,7 +103,6 @@ type Act =
       readonly kind: 'createLogin';
       readonly user: string;
       readonly metadata: ObjectMeta;
-      readonly extras?: ExtraKeys;
     }
   | { readonly kind: 'applyCertificate'; readonly certificate: CertificateRequest }
   | { readonly kind: 'createBackup'; readonly backup: EtcdBackup }

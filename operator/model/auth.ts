@@ -1,8 +1,6 @@
 // Types for the observed state of etcd's users and roles, and for changes to them. They hold no
 // passwords: actions and queries name a Secret, which operator/kube and operator/member resolve.
 
-import type { ObservedExtras } from './secrets.ts';
-
 export type Access = 'read' | 'write' | 'readwrite';
 
 /** A role's access to a key range. Bytes are hexadecimal, and an end of "00" means unbounded. */
@@ -18,6 +16,8 @@ export interface Account {
   readonly user: string;
   /** "namespace/name" of the Secret with its password, if it is to have one. */
   readonly secret?: string;
+  /** Without `secret`: a wrong password is tried, to learn whether it can have one at all. */
+  readonly isProbed?: boolean;
   /** The user's dedicated role, whose permissions are queried too. */
   readonly role?: string;
 }
@@ -79,9 +79,6 @@ export type ObservedLogin =
       readonly kind: 'present';
       readonly isOwn: boolean;
       readonly problem?: string;
-      /** Its resourceVersion, which changes with the password. */
-      readonly version?: string | undefined;
-      readonly extras?: ObservedExtras;
     };
 
 /** One change to users, roles or their keys. It succeeds if it is already in effect. */

@@ -17,6 +17,8 @@ export interface CertificateRequest {
     readonly issuerRef: IssuerRef;
     /** The etcd user of a client certificate. Ignored for servers. */
     readonly commonName?: string;
+    readonly subject?: { readonly serialNumber: string };
+    readonly uris?: readonly string[];
     readonly dnsNames?: readonly string[];
     readonly ipAddresses?: readonly string[];
     readonly usages: readonly string[];

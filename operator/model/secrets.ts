@@ -9,22 +9,10 @@ export interface CertificateFacts {
   readonly signer: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** Undefined if its subject has none. */
+  readonly commonName?: string;
   /** The DNS names and IP addresses that it is valid for. */
   readonly names: readonly string[];
-}
-
-/** The keys of an EtcdUser's Secret beside its credentials. */
-export interface ExtraKeys {
-  /** Keys with these values, which are not secret. */
-  readonly values: Readonly<Record<string, string>>;
-  /** Keys with the value of another key. A copy is left alone while that key is absent. */
-  readonly copies: Readonly<Record<string, string>>;
-}
-
-/** A copy that differs from its source has an empty text in `copies`. */
-export interface ObservedExtras extends ExtraKeys {
-  /** The sources of copies that the Secret lacks. */
-  readonly absent: readonly string[];
 }
 
 /** A Secret with tls.crt, tls.key and ca.crt, as far as it could be read. */
@@ -51,7 +39,6 @@ export type ObservedSecret =
       readonly pemLists?: readonly string[];
       /** The ANNOTATION_ROTATE_CA value that requested this CA. */
       readonly request?: string;
-      readonly extras?: ObservedExtras;
     };
 
 export type PresentSecret = ObservedSecret & { readonly kind: 'present' };
@@ -64,6 +51,7 @@ export interface CertificateTemplate {
   readonly metadata: ObjectMeta;
   /** The Secret of the signing CA; undefined for a self-signed certificate. */
   readonly authority?: string;
+  /** Empty for a certificate that names no user. */
   readonly commonName: string;
   readonly names: readonly string[];
   readonly uses: readonly CertificateUse[];

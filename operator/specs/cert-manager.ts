@@ -3,14 +3,15 @@
 import { DEFAULTS } from '../api/defaults.ts';
 import { fingerprint } from '../api/hash.ts';
 import { ANNOTATION_APPLIED_HASH, clusterLabels } from '../api/labels.ts';
+import type { ObjectMeta } from '../api/meta.ts';
 import { issuedNames } from '../api/tls.ts';
 import type { CertificateRequest } from '../model/cert-manager.ts';
 import { clientNames, memberNames } from './certificates.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
-import { CERTIFICATE_HOURS, REVISIONS_KEPT } from './limits.ts';
+import { CERTIFICATE_LIFETIME_MS, REVISIONS_KEPT } from './limits.ts';
 
 const SERVER_USAGES = ['digital signature', 'server auth', 'client auth'];
-const CLIENT_USAGES = ['digital signature', 'client auth'];
+export const CLIENT_USAGES: readonly string[] = ['digital signature', 'client auth'];
 const ADDRESS = /^[0-9.]+$|:/;
 
 export function buildRequests(context: ClusterContext): readonly CertificateRequest[] {
@@ -38,42 +39,50 @@ export function buildRequests(context: ClusterContext): readonly CertificateRequ
   return requests;
 }
 
-interface Wanted {
+export type WantedCertificate = Pick<
+  CertificateRequest['spec'],
+  'commonName' | 'subject' | 'uris' | 'dnsNames' | 'ipAddresses' | 'usages'
+> & {
   readonly issuerRef: { readonly name: string; readonly kind?: string; readonly group?: string };
-  readonly commonName?: string;
-  readonly dnsNames?: readonly string[];
-  readonly ipAddresses?: readonly string[];
-  readonly usages: readonly string[];
-}
+};
 
 function request(
   context: ClusterContext,
   name: string,
-  { issuerRef, ...subject }: Wanted,
+  wanted: WantedCertificate,
 ): CertificateRequest {
   const labels = clusterLabels(context.name, 'tls');
+  const metadata = {
+    name,
+    namespace: context.namespace,
+    labels,
+    ownerReferences: ownerOf(context),
+  };
+  return buildRequest(metadata, wanted, CERTIFICATE_LIFETIME_MS);
+}
+
+export function buildRequest(
+  metadata: ObjectMeta,
+  { issuerRef, ...subject }: WantedCertificate,
+  lifetimeMs: number,
+): CertificateRequest {
   const { kind = DEFAULTS.issuerKind, group = DEFAULTS.issuerGroup } = issuerRef;
+  const hours = lifetimeMs / 3_600_000;
   const spec = {
-    secretName: name,
+    secretName: metadata.name,
     issuerRef: { name: issuerRef.name, kind, group },
     ...subject,
-    duration: `${CERTIFICATE_HOURS}h`,
+    duration: `${hours}h`,
     // Renew after two thirds of the lifetime, like the operator's own certificates.
-    renewBefore: `${CERTIFICATE_HOURS / 3}h`,
+    renewBefore: `${hours / 3}h`,
     privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
     revisionHistoryLimit: REVISIONS_KEPT,
-    secretTemplate: { labels },
+    secretTemplate: { labels: metadata.labels ?? {} },
   } as const;
   return {
     apiVersion: 'cert-manager.io/v1',
     kind: 'Certificate',
-    metadata: {
-      name,
-      namespace: context.namespace,
-      labels,
-      annotations: { [ANNOTATION_APPLIED_HASH]: fingerprint(spec) },
-      ownerReferences: ownerOf(context),
-    },
+    metadata: { ...metadata, annotations: { [ANNOTATION_APPLIED_HASH]: fingerprint(spec) } },
     spec,
   };
 }

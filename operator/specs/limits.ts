@@ -11,8 +11,6 @@ export const TERMINATION_GRACE_SECONDS = 30;
 const DAY_MS = 86_400_000;
 /** cert-manager's default, which bounds the use of a stolen certificate. Renewed at two thirds. */
 export const CERTIFICATE_LIFETIME_MS: number = 90 * DAY_MS;
-/** The same in hours, for cert-manager. */
-export const CERTIFICATE_HOURS: number = CERTIFICATE_LIFETIME_MS / 3_600_000;
 /** cert-manager retains only the CertificateRequest that is in use. */
 export const REVISIONS_KEPT = 1;
 /** Ten years, because clients store the CA certificate and would have to be given a new one. */

@@ -31,6 +31,7 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'EtcdCluster',
     'Set it to request a restore in place. The operator removes it when it has answered.',
   ],
+  ANNOTATION_RENEW: ['EtcdUser', 'Set it to a new value to renew the certificate.'],
   ANNOTATION_ROTATE_CA: [
     'EtcdCluster',
     'Set it to a new value to rotate the certificate authorities.',
@@ -75,6 +76,10 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
   ANNOTATION_END_REVOKED_STREAMS: [
     'Pod',
     'A copy of status.endRevokedStreams, which survives a restore of the objects.',
+  ],
+  ANNOTATION_EXTRA_METADATA: [
+    'Secret',
+    "The labels and annotations that come from an EtcdUser's secretTemplate.",
   ],
   ANNOTATION_EXTRA_KEYS: [
     'Secret',

@@ -26,6 +26,8 @@ const CERTIFICATE_SPEC = record(
     secretName: TEXT,
     issuerRef: record({ name: TEXT, kind: TEXT, group: TEXT }, ['name']),
     commonName: TEXT,
+    subject: record({ serialNumber: TEXT }),
+    uris: TEXTS,
     dnsNames: TEXTS,
     ipAddresses: TEXTS,
     usages: TEXTS,
@@ -82,12 +84,12 @@ export async function installCertManager(kube: Kube): Promise<void> {
   });
 }
 
-/** Signs every Certificate of a namespace once, and again for another authority. */
+/** Signs every Certificate of a namespace once, and again for another spec or authority. */
 export class Issuer {
   readonly #kube: Kube;
   readonly #namespace: string;
   #authority: KeyPair | undefined;
-  /** Certificates that have been answered, by UID. */
+  /** Certificates that have been answered, by UID and generation. */
   readonly #answered: Set<string>;
   #timer: NodeJS.Timeout | undefined;
 
@@ -167,5 +169,8 @@ export class Issuer {
 
 function namesOf(object: Json): { readonly uid: string; readonly name: string } {
   const metadata = recordAt(object, 'metadata');
-  return { uid: textAt(metadata, 'uid') ?? '', name: textAt(metadata, 'name') ?? '' };
+  return {
+    uid: `${metadata['uid']} ${metadata['generation']}`,
+    name: textAt(metadata, 'name') ?? '',
+  };
 }

@@ -13,6 +13,7 @@ import {
 import { formatTime } from '../../operator/api/time.ts';
 import type { AuthCall, Permission, SeenAccount } from '../../operator/model/auth.ts';
 import type { KnownUser, UserAct } from '../../operator/model/users.ts';
+import { wantedExtras } from '../../operator/reconcile/users/extra-keys.ts';
 import { idOf, permissionsOf } from '../../operator/reconcile/users/permissions.ts';
 import { judgeUser, planUser } from '../../operator/reconcile/users/plan.ts';
 import { Violation } from './etcd-model.ts';
@@ -152,11 +153,10 @@ export class Tenants {
         : { isLetIn: found.password === secret.password }),
     };
     const isOwn = secret?.owner === known.user.metadata.uid;
-    return {
-      ...known,
-      account,
-      login: secret === undefined ? { kind: 'missing' } : { kind: 'present', isOwn },
-    };
+    if (secret === undefined) return { ...known, account, secret: { kind: 'missing' } };
+    const extras = { ...wantedExtras(known.user, CLUSTER), absent: [] };
+    const facts = { isOwn, username, hasPassword: true, version: '', trusted: [], extras };
+    return { ...known, account, secret: { kind: 'present', ...facts } };
   }
 
   #perform(user: EtcdUser, act: UserAct): void {
@@ -169,7 +169,7 @@ export class Tenants {
         this.objects.delete(name);
         for (const [each, { owner }] of this.secrets) if (owner === uid) this.secrets.delete(each);
         return;
-      case 'createLogin':
+      case 'writeUserSecret':
         this.secrets.set(act.metadata.name, { owner: uid, password: `made-${++this.#count}` });
         return;
       case 'changeAuth':

@@ -1,4 +1,5 @@
 // Generated from operator/api by "npm run gen:crd"; edits are overwritten.
+import type { StringMap } from '../meta.ts';
 
 export interface EtcdUserSpec {
   /** Name of the EtcdCluster, in the same namespace. */
@@ -38,7 +39,26 @@ export interface EtcdUserSpec {
   }[];
   /** Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd"). */
   readonly secretName?: string;
-  /** Further keys of the Secret, for programs that expect other names. They follow each renewal. Any list, also an empty one, adds endpoints, host and port to a Secret of release 0.6.0 or earlier. */
+  /** Labels and annotations for that Secret. */
+  readonly secretTemplate?: {
+    /** Labels; those of the operator take precedence. */
+    readonly labels?: StringMap;
+    /** Annotations; those of the operator take precedence. */
+    readonly annotations?: StringMap;
+  };
+  /** Your own Secret in the same namespace, with the password under the key password (default: a generated one). A new password takes effect within a minute. */
+  readonly passwordSecret?: {
+    /** Name. */
+    readonly name: string;
+  };
+  /** The certificate in the Secret, if the client port has TLS. */
+  readonly certificate?: {
+    /** Its lifetime (default: 2160h). It is renewed after two thirds of that. */
+    readonly duration?: string;
+    /** The certificate names no user, and programs log in with the password. Clients of the JSON gateway, such as Patroni, need this: etcd refuses their certificates otherwise. */
+    readonly omitCommonName?: boolean;
+  };
+  /** Further keys of the Secret, for programs that expect other names. They follow each renewal. */
   readonly secretKeys?: readonly {
     /** Name of the key. */
     readonly name: string;

@@ -196,13 +196,16 @@ function withRequest({ cluster }: ClusterView, template: Template): Template {
  * True if the certificate was issued by a clock that was ahead. This clock may be behind instead,
  * so it counts only if a certificate issued now would also be valid at that other time.
  */
-export function isPremature({ certificate }: PresentSecret, nowMs: number): boolean {
+export function isPremature(
+  { certificate }: Pick<PresentSecret, 'certificate'>,
+  nowMs: number,
+): boolean {
   const { notBeforeMs = 0, notAfterMs = 0 } = certificate ?? {};
   const aheadMs = notBeforeMs - nowMs;
   return aheadMs > 0 && aheadMs < (notAfterMs - notBeforeMs) * (1 - RENEWED_AT_FRACTION);
 }
 
-function isDue({ certificate }: PresentSecret, nowMs: number): boolean {
+export function isDue({ certificate }: Pick<PresentSecret, 'certificate'>, nowMs: number): boolean {
   if (certificate === undefined) return true;
   const { notBeforeMs, notAfterMs } = certificate;
   return nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_FRACTION;

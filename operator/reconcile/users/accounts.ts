@@ -11,7 +11,7 @@ export function callsFor(
   seen: SeenAccount,
 ): readonly AuthCall[] {
   const password = secret === undefined ? {} : { secret };
-  if (seen.hasNoPassword === true) {
+  if (seen.hasNoPassword === true && secret !== undefined) {
     const { permissions } = seen;
     const added = callsFor({ user, role, ...password }, { ...(permissions && { permissions }) });
     return [{ call: 'userDelete', user }, ...added];

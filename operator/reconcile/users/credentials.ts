@@ -1,100 +1,115 @@
-// Chooses a user's credentials by the client port of its cluster: a certificate that the operator
-// issues, the user's own, or a password.
+// Plans an EtcdUser's Secret, which has all that a program needs to connect: the endpoint, a
+// password, and with TLS the members' CAs and a certificate. It has both a password and a
+// certificate even where one would do, so that programs can prepare for a change of the cluster.
 import { usesCommonName } from '../../api/auth.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { type EtcdUser, usernameOf, userSecretName } from '../../api/etcd-user.ts';
-import { fingerprint } from '../../api/hash.ts';
-import { ANNOTATION_APPLIED_HASH, clusterLabels } from '../../api/labels.ts';
-import type { ObjectMeta } from '../../api/meta.ts';
-import { tlsSecretNames } from '../../api/tls.ts';
+import { wantedEncryption } from '../../api/tls.ts';
+import type { UserReason } from '../../api/user-reasons.ts';
 import { normal } from '../../model/action.ts';
-import type { CertificateTemplate } from '../../model/secrets.ts';
-import type { ObservedUser, UserAct } from '../../model/users.ts';
-import { CERTIFICATE_LIFETIME_MS } from '../../specs/limits.ts';
-import { isPremature } from '../tls/certificates.ts';
-import { RENEWED_AT_FRACTION } from '../view/limits.ts';
-import { wantedExtras } from './extra-keys.ts';
+import type {
+  KnownUser,
+  ObservedUser,
+  SecretWrite,
+  UserAct,
+  UserSecrets,
+} from '../../model/users.ts';
+import { userMetadata } from '../../specs/user-certificate.ts';
+import { hasExtras, wantedExtras } from './extra-keys.ts';
+import { changeOfTls, requestOf, requiresCertificate } from './user-certificate.ts';
 
-export type Credentials =
-  /** The operator signs it. */
-  | 'certificate'
-  /** Members require a certificate that the operator cannot sign, so the user supplies it. */
-  | 'brought'
-  | 'password';
-
-export function credentialsOf(cluster: EtcdCluster): Credentials {
-  if (!usesCommonName(cluster)) return 'password';
-  return cluster.spec.tls?.client?.auto === true ? 'certificate' : 'brought';
+export interface Verdict {
+  readonly reason: UserReason;
+  readonly message: string;
+  /** True if a read failed, which does not show that anything is wrong with the user. */
+  readonly isUnread?: boolean;
 }
 
-/** The actions that create or renew the user's Secret, if needed. */
-export function keepSecret(seen: ObservedUser, nowMs: number): readonly UserAct[] {
-  const { user, cluster } = seen;
-  if (cluster === undefined) return [];
-  const metadata = metadataOf(user, cluster);
-  const wanted = wantedExtras(seen);
-  const extras = wanted === undefined ? {} : { extras: wanted };
-  if (credentialsOf(cluster) === 'password') {
-    if (seen.login?.kind !== 'missing') return [];
-    const event = normal('SecretCreated', `${metadata.name}: name and password of the user`);
-    return [{ kind: 'createLogin', user: usernameOf(user), metadata, ...extras, event }];
+type Seen = KnownUser & UserSecrets & Partial<Pick<ObservedUser, 'account'>>;
+
+/** The actions that create or update the user's Secret, if needed. */
+export function keepSecret(seen: Seen, nowMs: number): readonly UserAct[] {
+  const { user, cluster, secret } = seen;
+  if (cluster === undefined || secret.kind === 'unknown') return [];
+  if (secret.kind === 'present' && !secret.isOwn) return [];
+  const isNew = secret.kind === 'missing';
+  const requests = requestOf(seen, cluster);
+  const { why = [], ...tls } = changeOfTls(seen, cluster, nowMs);
+  const isAwaited = seen.request !== undefined && requiresCertificate(cluster) && !tls.certificate;
+  // Pods wait for a missing Secret, but would start with an incomplete one.
+  if (isNew && (isAwaited || problemWithPassword(seen) !== undefined)) return requests;
+  const login = changeOfLogin(seen, cluster);
+  const extras = wantedExtras(user, cluster);
+  const changes = [
+    ...(login === undefined ? [] : ['set the password']),
+    ...why,
+    ...(!isNew && hasExtras(secret, extras) ? [] : ['set the endpoint and what the spec adds']),
+  ];
+  if (changes.length === 0) return requests;
+  const metadata = userMetadata(user, userSecretName(user));
+  const reason = tls.certificate === undefined ? 'SecretUpdated' : 'CertificateIssued';
+  const event = isNew
+    ? normal('SecretCreated', `${metadata.name}: what programs need to connect`)
+    : normal(reason, `${metadata.name}: ${changes.join(', ')}`);
+  return [
+    { kind: 'writeUserSecret', metadata, extras, ...(login && { login }), ...tls, event },
+    ...requests,
+  ];
+}
+
+function changeOfLogin(
+  { user, secret, given, account }: Seen,
+  cluster: EtcdCluster,
+): SecretWrite['login'] {
+  const username = usernameOf(user);
+  const own = secret.kind === 'present' ? secret : undefined;
+  const isNamed = own?.username === username;
+  const source = user.spec.passwordSecret?.name;
+  if (source !== undefined) {
+    const isUsable = given?.kind === 'present' && given.problem === undefined;
+    return isUsable && !(given.isCopied && isNamed) ? { username, source } : undefined;
   }
-  const change = credentialsOf(cluster) === 'certificate' ? changeOf(seen, nowMs) : undefined;
-  if (change === undefined) return [];
-  const { why, ...how } = change;
-  const uid = seen.certificate?.kind === 'present' ? { uid: seen.certificate.uid } : {};
-  const event = normal('CertificateIssued', `${metadata.name}: ${why}`);
-  const template = templateOf(user, cluster);
-  return [{ kind: 'issueCertificate', template, ...uid, ...how, ...extras, event }];
+  if (own?.hasPassword === true) return isNamed ? undefined : { username };
+  // Up to release 0.7.0, a user with a certificate was added without a password. To get one it must
+  // be added again, which ends its watches, so that waits until it needs one.
+  const isWithout = own === undefined ? account?.hasNoPassword : own.username === undefined;
+  return isWithout && !needsPassword(user, cluster) ? undefined : { username };
 }
 
-type Change = { readonly why: string } & Pick<IssueAct, 'isTrustOnly' | 'others'>;
-type IssueAct = UserAct & { readonly kind: 'issueCertificate' };
+function needsPassword({ spec }: EtcdUser, cluster: EtcdCluster): boolean {
+  const isNamed = usesCommonName(cluster) && spec.certificate?.omitCommonName !== true;
+  const isCopied = spec.secretKeys?.some(({ from }) => from === 'username' || from === 'password');
+  return !isNamed || isCopied === true || !wantedEncryption(cluster.spec).includes('client');
+}
 
-/**
- * Follows the signer and CAs of the operator's client certificate, because members trust that
- * signer even during a CA rotation.
- */
-function changeOf({ certificate, example }: ObservedUser, nowMs: number): Change | undefined {
-  if (certificate === undefined || certificate.kind === 'unknown') return undefined;
-  if (certificate.kind === 'missing') return { why: 'created' };
-  const { certificate: own, trusted, problem } = certificate;
-  if (own === undefined) return { why: `recreated: ${problem}` };
-  if (isPremature(certificate, nowMs)) return { why: 'renewed: it is not valid yet' };
-  const { notBeforeMs, notAfterMs } = own;
-  if (nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_FRACTION) {
-    return { why: 'renewed' };
+/** True if the user's Secret has a password that etcd is to accept. */
+export function hasPassword({ secret }: Pick<UserSecrets, 'secret'>): boolean {
+  if (secret.kind !== 'present') return false;
+  return secret.isOwn && secret.hasPassword && secret.passwordProblem === undefined;
+}
+
+/** What a person has to correct before the Secret can be complete, apart from its certificate. */
+export function problemWithSecret(seen: Seen): Verdict | undefined {
+  const { user, secret } = seen;
+  const name = userSecretName(user);
+  if (secret.kind === 'unknown') return unread(name, secret.message);
+  if (secret.kind === 'present' && !secret.isOwn) {
+    return { reason: 'SecretTaken', message: `Secret ${name} does not belong to this EtcdUser` };
   }
-  if (example?.kind !== 'present' || example.certificate === undefined) return undefined;
-  const { trusted: wanted } = example;
-  if (wanted.some((print) => !trusted.includes(print))) {
-    return { why: 'trusts a new CA', isTrustOnly: true };
-  }
-  if (example.certificate.signer !== own.signer) return { why: 'renewed by the new CA' };
-  if (trusted.every((print) => wanted.includes(print))) return undefined;
-  return { why: 'trusts only the new CA', isTrustOnly: true, others: 'dropped' };
+  if (user.spec.passwordSecret !== undefined) return problemWithPassword(seen);
+  if (secret.kind === 'missing' || secret.passwordProblem === undefined) return undefined;
+  return { reason: 'SecretInvalid', message: `Secret ${name}: ${secret.passwordProblem}` };
 }
 
-function templateOf(user: EtcdUser, cluster: EtcdCluster): CertificateTemplate {
-  const certificate = {
-    authority: tlsSecretNames(cluster.metadata.name).clientCa,
-    commonName: usernameOf(user),
-    names: [],
-    uses: ['clientAuth'],
-    lifetimeMs: CERTIFICATE_LIFETIME_MS,
-  } as const;
-  const metadata = metadataOf(user, cluster);
-  const annotations = { [ANNOTATION_APPLIED_HASH]: fingerprint(certificate) };
-  return { ...certificate, metadata: { ...metadata, annotations } };
+function problemWithPassword({ user, given }: Seen): Verdict | undefined {
+  const name = user.spec.passwordSecret?.name;
+  if (name === undefined || given === undefined) return undefined;
+  if (given.kind === 'unknown') return unread(name, given.message);
+  const problem = given.kind === 'missing' ? 'it does not exist' : given.problem;
+  if (problem === undefined) return undefined;
+  return { reason: 'SecretInvalid', message: `Secret ${name} of spec.passwordSecret: ${problem}` };
 }
 
-function metadataOf(user: EtcdUser, cluster: EtcdCluster): ObjectMeta {
-  const { apiVersion, kind, metadata } = user;
-  const { name, namespace = 'default', uid = '' } = metadata;
-  return {
-    name: userSecretName(user),
-    namespace,
-    labels: clusterLabels(cluster.metadata.name, 'user'),
-    ownerReferences: [{ apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true }],
-  };
+function unread(name: string, message: string): Verdict {
+  return { reason: 'ClusterUnavailable', message: `Secret ${name}: ${message}`, isUnread: true };
 }

@@ -4,8 +4,9 @@
 //
 // judgeUser checks the cached objects first, so that etcd is queried only for valid users.
 
-import { issuesJwts, userMarkOf, wantsAuth } from '../../api/auth.ts';
+import { issuesJwts, userMarkOf, usesCommonName, wantsAuth } from '../../api/auth.ts';
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
+import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import {
   type EtcdUser,
   USER_FINALIZER,
@@ -16,25 +17,18 @@ import {
 import type { EtcdUserStatus } from '../../api/gen/etcd-user.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
-import type { UserReason } from '../../api/user-reasons.ts';
 import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/users.ts';
 import { CONDITION_AGE_MS_MAX } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
-import { credentialsOf, keepSecret } from './credentials.ts';
-import { keepExtras, problemWithExtras } from './extra-keys.ts';
+import { hasPassword, keepSecret, problemWithSecret, type Verdict } from './credentials.ts';
+import { problemWithExtras } from './extra-keys.ts';
 import { callsToRemove } from './former-users.ts';
 import { overlap, permissionsOf } from './permissions.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
-
-interface Verdict {
-  readonly reason: UserReason;
-  readonly message: string;
-  /** True if a read failed, which does not show that anything is wrong with the user. */
-  readonly isUnread?: boolean;
-}
+import { problemWithTls } from './user-certificate.ts';
 
 const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created' };
 
@@ -51,35 +45,47 @@ export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined
 }
 
 export function planUser(seen: ObservedUser, nowMs: number): UserStep {
-  const { user } = seen;
+  const { user, secret } = seen;
   const trouble = problemWithSecret(seen);
-  if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   const username = usernameOf(user);
+  const isRecorded = user.status?.username === username;
+  // The permissions of an existing user follow the spec whatever is wrong with a Secret.
+  if (trouble !== undefined && (!isRecorded || secret.kind === 'unknown')) {
+    return { acts: [], status: statusOf(user, trouble, nowMs) };
+  }
   // Recorded just before the first change, so that an EtcdUser deletes only the user created for
   // it.
-  if (user.status?.username !== username) {
+  if (!isRecorded) {
     const recorded = { username, secretName: userSecretName(user) };
     return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
   }
   const wanted = permissionsOf(user.spec.permissions ?? []);
   const tenancy = planTenancy(seen);
-  const changes = callsForTenant(accountOf(seen), wanted, seen.account);
-  const calls = [...changes, ...tenancy.calls];
-  const secret = keepSecret(seen, nowMs);
-  // Last, because writing them drops the cached password, which the calls need.
-  const extras = secret.length === 0 ? keepExtras(seen) : [];
-  const acts = [...secret, ...calls.map(actOf), ...extras];
+  const writes = keepSecret(seen, nowMs);
+  const getsPassword = writes.some((act) => act.kind === 'writeUserSecret' && act.login);
+  const account = accountOf(user, getsPassword || hasPassword(seen));
+  // A user that is added without its password would have to be added again.
+  const isEarly = secret.kind === 'missing' && !getsPassword && seen.account.roles === undefined;
+  const changes = isEarly ? [] : callsForTenant(account, wanted, seen.account);
+  const calls = isEarly ? [] : [...changes, ...tenancy.calls];
+  // A Certificate that is refused must not hold up a change of permissions.
+  const requests = writes.filter(({ kind }) => kind === 'applyCertificate');
+  const acts = [
+    ...writes.filter((act) => !requests.includes(act)),
+    ...calls.map(actOf),
+    ...requests,
+  ];
   const [next] = acts;
   const verdict: Verdict =
     next === undefined
-      ? verdictAtRest(seen, tenancy.isRecorded)
+      ? verdictAtRest(seen, tenancy.isRecorded, nowMs)
       : { reason: 'UserPending', message: next.event.message };
-  const expires =
-    seen.certificate?.kind === 'present' ? seen.certificate.certificate?.notAfterMs : undefined;
-  const status = { ...statusOf(user, verdict, nowMs), ...tenancy.status };
+  const isUsed = secret.kind === 'present' && secret.isOwn && seen.server !== undefined;
+  const expires = isUsed ? secret.certificate?.notAfterMs : undefined;
+  const { expires: _, ...status } = statusOf(user, trouble ?? verdict, nowMs);
   return {
     acts: [...markUser(seen, changes).map(actOf), ...acts],
-    status: { ...status, ...(expires && { expires: formatTime(expires) }) },
+    status: { ...status, ...tenancy.status, ...(expires && { expires: formatTime(expires) }) },
   };
 }
 
@@ -103,11 +109,10 @@ export function unavailable(
 }
 
 /** The etcd account of an EtcdUser. */
-export function accountOf({ user, cluster }: KnownUser): WantedAccount {
+export function accountOf(user: EtcdUser, withPassword: boolean): WantedAccount {
   const { namespace = 'default' } = user.metadata;
   const username = usernameOf(user);
-  const hasPassword = cluster !== undefined && credentialsOf(cluster) === 'password';
-  const secret = hasPassword ? { secret: `${namespace}/${userSecretName(user)}` } : {};
+  const secret = withPassword ? { secret: `${namespace}/${userSecretName(user)}` } : {};
   return { user: username, role: username, ...secret };
 }
 
@@ -130,15 +135,29 @@ function problemWith({ user, cluster, all }: KnownUser, nowMs: number): Verdict 
     return { reason: 'UsernameTaken', message };
   }
   if (!wantsAuth(cluster)) {
-    return { reason: 'AuthNotEnabled', message: `EtcdCluster ${name} has authentication disabled` };
+    return { reason: 'AuthNotEnabled', message: adviceFor(cluster) };
   }
   const authenticated = findCondition(cluster.status?.conditions, 'Authenticated');
-  if (authenticated?.status === 'True' || authenticated?.reason === 'ReadFailed') return undefined;
+  if (authenticated?.status === 'True') return undefined;
   const isUnread = authenticated?.reason === 'NoContact';
   const ageMs = nowMs - (parseTime(authenticated?.lastTransitionTime) ?? 0);
-  if (isUnread && ageMs < CONDITION_AGE_MS_MAX) return undefined;
+  const isPassing =
+    authenticated?.reason === 'ReadFailed' || (isUnread && ageMs < CONDITION_AGE_MS_MAX);
+  // A new user waits: its certificate has every right until authentication is on.
+  if (isPassing && user.status?.username !== undefined) return undefined;
   const message = authenticated?.message ?? 'it has not started';
   return { reason: 'ClusterUnavailable', message: `EtcdCluster ${name}: ${message}`, isUnread };
+}
+
+/** Ends with the command that enables authentication, with a root password only if needed. */
+function adviceFor(cluster: EtcdCluster): string {
+  const { name, namespace = 'default' } = cluster.metadata;
+  const hasRoot = cluster.spec.auth?.rootSecretRef !== undefined || usesCommonName(cluster);
+  const secret = `${name}-root-password`;
+  const auth = { enabled: true, ...(!hasRoot && { rootSecretRef: { name: secret } }) };
+  const create = `kubectl create secret generic ${secret} -n ${namespace} --from-literal=password="$(openssl rand -hex 16)"; `;
+  const patch = `kubectl patch etcdcluster ${name} -n ${namespace} --type merge -p '${JSON.stringify({ spec: { auth } })}'`;
+  return `EtcdCluster ${name} has authentication disabled. To require a user of every client, run: ${hasRoot ? '' : create}${patch}`;
 }
 
 /** The EtcdUser that holds the username keeps it. If none does, the oldest gets it. */
@@ -152,38 +171,19 @@ function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
   return first.metadata.name;
 }
 
-function problemWithSecret({ user, login, certificate }: ObservedUser): Verdict | undefined {
-  const secret = login ?? certificate;
-  const name = userSecretName(user);
-  if (secret?.kind === 'unknown') {
-    return {
-      reason: 'ClusterUnavailable',
-      message: `Secret ${name}: ${secret.message}`,
-      isUnread: true,
-    };
-  }
-  if (secret?.kind === 'present' && !secret.isOwn) {
-    return { reason: 'SecretTaken', message: `Secret ${name} does not belong to this EtcdUser` };
-  }
-  if (login?.kind !== 'present' || login.problem === undefined) return undefined;
-  return { reason: 'SecretInvalid', message: `Secret ${name}: ${login.problem}` };
-}
-
-function verdictAtRest(seen: ObservedUser, isRecorded: boolean): Verdict {
+function verdictAtRest(seen: ObservedUser, isRecorded: boolean, nowMs: number): Verdict {
+  const flaw = problemWithTls(seen, nowMs);
+  if (flaw !== undefined) return { reason: 'CertificateMissing', message: flaw };
   if (hasTenancy(seen.user) && seen.account.tenancy === undefined) {
     return { reason: 'LimitsUnsupported', message: 'the members enforce no limits or quotas' };
   }
   if (!isRecorded) return { reason: 'UserPending', message: 'quotas are about to be set' };
   const lacking = problemWithExtras(seen);
   if (lacking !== undefined) return { reason: 'SecretKeyUnavailable', message: lacking };
-  return { reason: 'UserReady', message: readyText(seen) };
-}
-
-function readyText({ user, cluster }: ObservedUser): string {
-  const isBrought = cluster !== undefined && credentialsOf(cluster) === 'brought';
-  return isBrought
-    ? `programs need a certificate with the common name ${usernameOf(user)}`
-    : `credentials are in the Secret ${userSecretName(user)}`;
+  return {
+    reason: 'UserReady',
+    message: `credentials are in the Secret ${userSecretName(seen.user)}`,
+  };
 }
 
 /** Like Kamaji, deletes the user and its role first, then its keys, once they cannot be written. */

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { USER_FINALIZER } from '../../../operator/api/etcd-user.ts';
 import { RoundLoop } from '../../../operator/controller/round-loop.ts';
 import { runUserRound } from '../../../operator/controller/user-round.ts';
+import { wantedExtras } from '../../../operator/reconcile/users/extra-keys.ts';
 import { StepClock } from './step-clock.ts';
 
 async function started() {
@@ -18,7 +19,8 @@ async function started() {
     metadata: { name: 'ada', uid: 'u', generation: 1, finalizers: [USER_FINALIZER] },
     spec: { clusterName: 'main' },
   };
-  const login = { kind: 'present', isOwn: true, version: '1' };
+  const extras = { ...wantedExtras(user, cluster), absent: [] };
+  const secret = { kind: 'present', isOwn: true, version: '1', username: 'ada', hasPassword: true };
   const looks: number[] = [];
   const account = async () => {
     looks.push(clock.nowMs());
@@ -26,7 +28,7 @@ async function started() {
   };
   const users = {
     observe: () => ({ cluster, users: [user] }),
-    secretsOf: async () => ({ login }),
+    secretsOf: async () => ({ secret: { ...secret, extras } }),
     perform: async () => {},
     writeStatus: async ({ status }) => Object.assign(user, { status }),
     recordEvent: () => {},
@@ -40,7 +42,7 @@ async function started() {
   await clock.pass(0);
   await clock.pass(20_000);
   looks.length = 0;
-  return { clock, cluster, login, looks };
+  return { clock, cluster, secret, looks };
 }
 
 it('looks at a ready user every four to five minutes', async () => {
@@ -52,7 +54,7 @@ it('looks at a ready user every four to five minutes', async () => {
 });
 
 it.each([
-  ['its Secret', ({ login }) => Object.assign(login, { version: '2' })],
+  ['its Secret', ({ secret }) => Object.assign(secret, { version: '2' })],
   ['the cluster ID', ({ cluster }) => Object.assign(cluster.status, { clusterID: '2' })],
 ])('looks in the next round after a change of %s', async (_name, change) => {
   const rig = await started();

@@ -4,7 +4,7 @@
 // for ever.
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
-import { USER_ROUND_MS } from '../../../operator/controller/limits.ts';
+import { USER_RETRY_MS, USER_ROUND_MS } from '../../../operator/controller/limits.ts';
 import { type Look, runUserRound } from '../../../operator/controller/user-round.ts';
 import { CertManager } from '../../../operator/kube/cert-manager.ts';
 import { ClusterObjects } from '../../../operator/kube/cluster-objects.ts';
@@ -95,6 +95,8 @@ async function switchOn(): Promise<void> {
   await client.auth.userAdd('root', 'secret');
   await client.auth.roleAdd('root');
   await client.auth.userGrantRole('root', 'root');
+  // As a cluster with certificates had it up to release 0.7.0.
+  await client.auth.userAdd('ada', undefined);
   await client.auth.enable();
   client.close();
 }
@@ -147,6 +149,34 @@ it('sets a password within a minute of its change in the Secret', async () => {
   onTestFinished(() => client.close());
   await client.kv.put('/ada/a', '0');
   expect(USER_ROUND_MS + USER_SECRET_AGE_MS).toBeLessThan(60_000);
+});
+
+it("sets a password within a minute of its change in the user's own Secret", async () => {
+  const give = (password: string) =>
+    api.put('/api/v1/namespaces/db/secrets', {
+      metadata: { name: 'mine' },
+      data: { password: btoa(`${password}\n`) },
+    });
+  give('first');
+  const { metadata, spec, ...rest } = user();
+  api.put(`${OWN}/etcdusers`, {
+    ...rest,
+    metadata: { ...metadata, generation: 2 },
+    spec: { ...spec, passwordSecret: { name: 'mine' } },
+  });
+  await roundsUntil(() => api.objects.get(SECRET).data.password === btoa('first'));
+  while ((await round()).requeueAfterMs !== USER_ROUND_MS);
+  give('second');
+  const realNow = Date.now;
+  const now = vi.spyOn(Date, 'now').mockImplementation(() => realNow() + USER_ROUND_MS);
+  onTestFinished(() => now.mockRestore());
+  expect(await round()).toMatchObject({ requeueAfterMs: USER_RETRY_MS });
+  await round();
+  const credentials = { user: 'ada', password: 'second' };
+  const client = new EtcdClient({ endpoints: [member.endpoint], credentials, ...PATIENT });
+  onTestFinished(() => client.close());
+  await client.kv.put('/ada/a', '0');
+  expect(USER_ROUND_MS + USER_SECRET_AGE_MS + USER_RETRY_MS).toBeLessThan(60_000);
 });
 
 it('makes the user, its role and its Secret, and cleans up after it', async () => {

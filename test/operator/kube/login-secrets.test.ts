@@ -48,7 +48,7 @@ it('reads the password of root, and says nothing of it', async () => {
   expect((await secrets.observe(CLUSTER, soon())).get('root')).toEqual({ kind: 'missing' });
   putRoot({ password: 'hush' });
   const seen = await secrets.observe(CLUSTER, soon());
-  expect(seen.get('root')).toEqual({ kind: 'present', isOwn: false, version: expect.any(String) });
+  expect(seen.get('root')).toEqual({ kind: 'present', isOwn: false });
   expect(JSON.stringify([...seen])).not.toContain('hush');
   expect(secrets.passwordOf('db/root')).toEqual({ user: 'root', password: 'hush' });
 });

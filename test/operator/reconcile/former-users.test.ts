@@ -8,6 +8,7 @@ import {
   LABEL_CLUSTER_UID,
   LABEL_ROLE,
 } from '../../../operator/api/labels.ts';
+import { wantedExtras } from '../../../operator/reconcile/users/extra-keys.ts';
 import { removeFormerUsers } from '../../../operator/reconcile/users/former-users.ts';
 import { planUser } from '../../../operator/reconcile/users/plan.ts';
 
@@ -71,8 +72,9 @@ it.each([
     status: { username: 'ada' },
   };
   const account = { roles: ['ada'], permissions: [], isLetIn, isMarked: false };
-  const login = { kind: 'present', isOwn: true };
-  const { acts, status } = planUser({ cluster, user, all: [user], login, account }, 0);
+  const extras = { ...wantedExtras(user, cluster), absent: [] };
+  const secret = { kind: 'present', isOwn: true, username: 'ada', hasPassword: true, extras };
+  const { acts, status } = planUser({ cluster, user, all: [user], secret, account }, 0);
   expect(acts.map(({ change }) => change?.call)).toEqual(calls);
   expect(status.conditions[0].reason).toBe(reason);
 });

@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import { type EtcdUser, validateUser } from '../../../operator/api/etcd-user.ts';
-import { credentialsOf } from '../../../operator/reconcile/users/credentials.ts';
 import { overlap, permissionsOf } from '../../../operator/reconcile/users/permissions.ts';
 import { judgeUser, planUser, unavailable } from '../../../operator/reconcile/users/plan.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';
@@ -48,13 +47,38 @@ describe('permissions', () => {
 });
 
 describe('a user', () => {
-  it.each<[string, EtcdClusterSpec]>([
-    ['password', {}],
-    ['certificate', { tls: { client: { auto: true } } }],
-    ['password', { tls: { client: { auto: true, clientCertAuth: false } } }],
-    ['brought', { tls: { client: { secretRef: { name: 'mine' } } } }],
-  ])('gets in by %s with %j', (credentials, spec) => {
-    expect(credentialsOf(exampleCluster(spec))).toBe(credentials);
+  it.each<[EtcdClusterSpec, string]>([
+    [
+      { tls: { client: { auto: true } } },
+      `kubectl patch etcdcluster main -n db --type merge -p '{"spec":{"auth":{"enabled":true}}}'`,
+    ],
+    [
+      { tls: { client: { auto: true, ignoreCommonName: true } } },
+      `kubectl create secret generic main-root-password -n db --from-literal=password="$(openssl rand -hex 16)"; kubectl patch etcdcluster main -n db --type merge -p '{"spec":{"auth":{"enabled":true,"rootSecretRef":{"name":"main-root-password"}}}}'`,
+    ],
+  ])('gets nothing but a command from the cluster %j', (spec, command) => {
+    const cluster = { spec, metadata: { name: 'main', namespace: 'db' } };
+    const step = judgeUser({ user: userOf('a'), cluster, all: [] }, 0);
+    expect(step?.acts).toEqual([]);
+    expect(step?.status.conditions[0].message.split('run: ')[1]).toBe(command);
+  });
+
+  it('that is new waits until authentication is known to be on', () => {
+    const condition = { type: 'Authenticated', status: 'Unknown', reason: 'NoContact' };
+    const cluster = {
+      ...exampleCluster({ tls: { client: { auto: true } }, auth: { enabled: true } }),
+      status: { conditions: [condition] },
+    };
+    const user = { ...userOf('a'), status: {} };
+    expect(judgeUser({ user, cluster, all: [user] }, 0)?.acts).toEqual([]);
+  });
+
+  it('loses a permission although its Secret is that of somebody else', () => {
+    const user = userOf('a');
+    const account = { roles: ['a'], permissions: permissionsOf([{ key: 'k' }]) };
+    const seen = { user, cluster: exampleCluster({}), all: [user], account };
+    const { acts } = planUser({ ...seen, secret: { kind: 'present', isOwn: false } }, 0);
+    expect(acts).toMatchObject([{ change: { call: 'roleRevoke' } }]);
   });
 
   it('is never root, nor that of the operator', () => {
@@ -80,19 +104,20 @@ describe('a user', () => {
       ...userOf('a', { permissions: [{ prefix: '/' }], whenDeleted: 'Delete' }),
       status: {},
     };
-    const login = { kind: 'present', isOwn: false } as const;
-    const { status } = planUser({ user: fresh, cluster, all: [fresh], login, account: {} }, 0);
+    const secret = { kind: 'present', isOwn: false } as const;
+    const { status } = planUser({ user: fresh, cluster, all: [fresh], secret, account: {} }, 0);
     expect(status.conditions?.[0]?.reason).toBe('SecretTaken');
     const user = { ...fresh, status, metadata: { ...fresh.metadata, deletionTimestamp: 'now' } };
     const step = judgeUser({ user, cluster, all: [user] }, 0);
     expect(step?.acts.map(({ kind }) => kind)).toEqual(['removeUserFinalizer']);
   });
 
-  it('says so when its Secret has no password', () => {
+  it('says so when the password of its Secret is unusable', () => {
     const user = userOf('a');
-    const login = { kind: 'present', isOwn: true, problem: 'it has no password' } as const;
+    const secret = { kind: 'present', isOwn: true, hasPassword: true, passwordProblem: 'too long' };
+    const account = { roles: ['a'], permissions: [] };
     const step = planUser(
-      { user, cluster: exampleCluster({}), all: [user], login, account: {} },
+      { user, all: [user], secret: { ...secret, extras: { absent: [] } }, account },
       0,
     );
     expect(step.acts).toEqual([]);
@@ -139,10 +164,10 @@ describe('the condition of a ready user', () => {
 
   it('turns Unknown if its own read fails, and False if a change fails', () => {
     const failed = (of, isUnread) => unavailable(of, { message: 'timeout', isUnread }, 0);
-    const login = { kind: 'unknown', message: 'timeout' };
+    const secret = { kind: 'unknown', message: 'timeout' };
     const statuses = [
       failed(user, true),
-      planUser({ user, all: [user], login }, 0).status,
+      planUser({ user, all: [user], secret }, 0).status,
       failed(user, false),
       failed(userOf('new'), true),
     ];

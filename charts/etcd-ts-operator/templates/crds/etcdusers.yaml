@@ -178,12 +178,71 @@ spec:
                     of the EtcdUser and "-etcd").
                   maxLength: 253
                   pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
+                secretTemplate:
+                  type: object
+                  description: Labels and annotations for that Secret.
+                  properties:
+                    labels:
+                      type: object
+                      description: Labels; those of the operator take precedence.
+                      additionalProperties:
+                        type: string
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        maxLength: 63
+                      maxProperties: 64
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^([A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: 'keys are names, like example.com/team: letters, digits, "-", "_" and "."'
+                    annotations:
+                      type: object
+                      description: Annotations; those of the operator take precedence.
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      maxProperties: 64
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^([A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: 'keys are names, like example.com/team: letters, digits, "-", "_" and "."'
+                passwordSecret:
+                  type: object
+                  description: >-
+                    Your own Secret in the same namespace, with the password under the key password
+                    (default: a generated one). A new password takes effect within a minute.
+                  properties:
+                    name:
+                      type: string
+                      description: Name.
+                      maxLength: 253
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
+                  required:
+                    - name
+                certificate:
+                  type: object
+                  description: The certificate in the Secret, if the client port has TLS.
+                  properties:
+                    duration:
+                      type: string
+                      description: 'Its lifetime (default: 2160h). It is renewed after two thirds of that.'
+                      pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('1h') && duration(self) <= duration('87600h')
+                          message: must be between 1h and 87600h
+                    omitCommonName:
+                      type: boolean
+                      description: >-
+                        The certificate names no user, and programs log in with the password.
+                        Clients of the JSON gateway, such as Patroni, need this: etcd refuses their
+                        certificates otherwise.
                 secretKeys:
                   type: array
                   description: >-
                     Further keys of the Secret, for programs that expect other names. They follow
-                    each renewal. Any list, also an empty one, adds endpoints, host and port to a
-                    Secret of release 0.6.0 or earlier.
+                    each renewal.
                   items:
                     type: object
                     description: A further key of the Secret, with the value of another.

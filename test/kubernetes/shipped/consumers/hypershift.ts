@@ -2,7 +2,7 @@
 // keys connect: Go's etcdctl at each step, and then a real API server with HyperShift's flags.
 
 import { match, notStrictEqual, strictEqual } from 'node:assert';
-import { delay, until } from '../../../support/until.ts';
+import { until } from '../../../support/until.ts';
 import { PATH } from '../../storage/objects.ts';
 import { STEP_MS, type Workspace } from '../workspace.ts';
 import { ApiServerPods } from './api-server-pods.ts';
@@ -61,21 +61,14 @@ export async function runHyperShift(space: Workspace): Promise<string> {
   return '';
 }
 
-/** The operator checks a ready user every five minutes, and at once when its spec changes. */
-async function whenSecret(
+function whenSecret(
   space: Workspace,
   name: string,
   isSo: (data: Record<string, string>) => boolean,
 ): Promise<Record<string, string>> {
-  let looks = 0;
   const look = async () => {
     const data = await readSecret(space, name);
-    if (isSo(data)) return data;
-    looks += 1;
-    const permissions = [{ prefix: '' }, { key: `unused-${looks}` }];
-    await space.rig.kube.patch(space.path('EtcdUser', 'example'), { spec: { permissions } });
-    await delay(5_000);
-    return undefined;
+    return isSo(data) ? data : undefined;
   };
-  return await until(`the Secret ${name} changes`, look, STEP_MS);
+  return until(`the Secret ${name} changes`, look, STEP_MS);
 }
