@@ -1,5 +1,4 @@
-# As Cozystack's tenants have it: a certificate and no password, all keys. The EtcdCluster has
-# tls.client.auto and auth.enabled.
+# As Cozystack's tenants have it: a certificate, and all keys. The EtcdCluster has auth.enabled.
 apiVersion: etcd-ts.io/v1alpha1
 kind: EtcdUser
 metadata:

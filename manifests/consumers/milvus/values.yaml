@@ -19,7 +19,7 @@ extraConfigFiles:
 volumes:
   - name: etcd-tls
     secret:
-      secretName: milvus-etcd-client-tls
+      secretName: milvus-etcd
 volumeMounts:
   - name: etcd-tls
     mountPath: /etcd-tls
