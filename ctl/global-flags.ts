@@ -248,6 +248,11 @@ export function tlsOf(
   const files = { ...(cert === '' ? {} : { cert, key }), ...(ca === '' ? {} : { ca }) };
   const serverName = flags.bool('insecure-discovery') ? '' : flags.text('discovery-srv');
   const given = cert !== '' || ca !== '' || serverName !== '' || skipVerify;
+  // In a member's Pod, the operator names the folder with that member's own files.
+  const own = names === TLS_FLAGS ? process.env['ETCD_TS_MEMBER_TLS'] : undefined;
+  const isTls = !flags.changed('endpoints') || flags.list('endpoints')[0]?.startsWith('https:');
+  if (!given && own && isTls && flags.text('discovery-srv') === '')
+    return readFiles({ ca: `${own}/ca.crt`, cert: `${own}/tls.crt`, key: `${own}/tls.key` });
   if (!given && flags.bool(names.insecure)) return undefined;
   return {
     ...readFiles(files),

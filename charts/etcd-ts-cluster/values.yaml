@@ -30,7 +30,7 @@ resources: {}
 # automountServiceAccountToken, env, volumes, volumeMounts, sidecars, initContainers, probes,
 # terminationGracePeriodSeconds, dnsPolicy, dnsConfig, hostAliases.
 pod: {}
-# -- TLS: client and peer, each with auto, secretRef or certManager.
+# -- TLS: client and peer, each with auto (the default of a new cluster), secretRef, certManager, or enabled: false for plain text.
 tls: {}
 # -- Authentication: enabled, rootSecretRef.
 auth: {}

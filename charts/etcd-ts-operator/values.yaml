@@ -67,7 +67,7 @@ rbac:
   create: true
   # -- Aggregate permissions on EtcdClusters into the built-in roles admin, edit and view.
   aggregate: true
-  # -- Let the operator read and write Secrets whose names it knows, for clusters with spec.tls, and ask cert-manager for certificates. It never lists them.
+  # -- Let the operator read and write Secrets whose names it knows, and ask cert-manager for certificates. It never lists them. Without this, every new cluster needs tls.default: PlainText.
   secrets: true
   # -- Let the operator read Nodes, for the health, zone and cordon of those of members, and to find a free one. Not with watchNamespace.
   nodes: true

@@ -5,6 +5,11 @@ metadata:
   name: exposed
 spec:
   replicas: 3
+  tls:
+    client:
+      # The names under which those clients reach the load balancer.
+      names:
+        - etcd.example.com
   service:
     type: LoadBalancer
     loadBalancerSourceRanges:

@@ -1,4 +1,4 @@
-# Three members: survives the loss of one.
+# Three members: survives the loss of one. Both ports require certificates; see docs/operator/connect.md.
 apiVersion: etcd-ts.io/v1alpha1
 kind: EtcdCluster
 metadata:

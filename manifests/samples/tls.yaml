@@ -1,5 +1,5 @@
-# Encrypted and only for who has a certificate: between members, and between them and clients. The operator makes the
-# certificates and renews them. Clients take theirs from the Secret main-client-tls; see docs/operator/tls.md.
+# The default of a new cluster, written out: both ports are encrypted and require certificates, which the operator creates
+# and renews. Applied to a running cluster in plain text, this closes it. See docs/operator/tls.md.
 apiVersion: etcd-ts.io/v1alpha1
 kind: EtcdCluster
 metadata:

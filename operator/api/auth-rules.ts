@@ -6,13 +6,15 @@ export const AUTH_RULES: readonly Rule[] = [
   {
     scope: 'spec',
     path: 'spec.auth',
-    cel: '!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || has(self.auth.rootSecretRef) || (has(self.tls) && has(self.tls.client) && (!has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth))',
+    cel: '!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || has(self.auth.rootSecretRef) || !has(self.tls) || (has(self.tls.client) ? !has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth : !has(self.tls.default) || self.tls.default == "Auto")',
     message:
       'auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth: otherwise root cannot authenticate',
     holds: ({ spec: { auth, tls } }) =>
       auth?.enabled !== true ||
       auth.rootSecretRef !== undefined ||
-      (tls?.client !== undefined && (tls.client.clientCertAuth ?? DEFAULTS.clientCertAuth)),
+      (tls?.client === undefined
+        ? tls?.default !== 'PlainText'
+        : (tls.client.clientCertAuth ?? DEFAULTS.clientCertAuth)),
   },
   {
     scope: 'spec',

@@ -1,7 +1,7 @@
 // Names the etcd users that the operator manages itself, and the Secrets with their passwords.
 //
-// With client certificates that it issues or requests, the operator calls as root. It always has its
-// own user too, so that neither a new password of root nor a change of spec.tls locks it out.
+// With client certificates that it issues or requests, the operator calls as root. It always has
+// its own user too, so that neither a new password of root nor a change of spec.tls locks it out.
 
 import { DEFAULTS } from './defaults.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';

@@ -34,7 +34,7 @@ export interface ResolvedSpec {
   readonly backupPods?: Part<'backupPods'>;
   readonly service: Filled<'service', 'type'>;
   readonly memberServices?: Filled<'memberServices', 'type'>;
-  readonly tls: Omit<Part<'tls'>, 'client'> & {
+  readonly tls: Pick<Part<'tls'>, 'peer'> & {
     readonly client?: NonNullable<Part<'tls'>['client']> & {
       readonly clientCertAuth: boolean;
       readonly reloadWithinMs: number;

@@ -32,7 +32,7 @@ export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
   Protected:
     'A PodDisruptionBudget prevents drains from causing quorum loss, and no node or zone holds so many voters that its loss would.',
   Secured:
-    'The certificates required by spec.tls exist and are valid. Only on clusters with TLS. While members lack one that is valid, none is added, replaced or rolled.',
+    'Both ports use TLS with valid certificates, and clients need a certificate or a password. While members lack a valid certificate, none is added, replaced or rolled.',
   Authenticated:
     'Authentication is enabled, as spec.auth requests. Only on clusters with users. False blocks no other work.',
   Archived:
@@ -281,6 +281,7 @@ export const EVENT_REASONS = {
   PodNotCreated:
     'The API server refuses to create a Pod (a quota, a policy, a webhook). The operator retries.',
   PodDeleted: 'A Pod was deleted; the message says why.',
+  SpecCompleted: 'The operator wrote the defaults of spec.tls into the spec.',
   PodUpdated: 'Labels or annotations of a running Pod were changed.',
   VolumeCreated: 'A PersistentVolumeClaim was created.',
   VolumeNotCreated: 'The API server refuses to create a volume. The operator retries.',

@@ -1,4 +1,7 @@
 // The schema of spec.tls: for each port of the members, where its certificates come from.
+//
+// The sections have no defaults in the schema. The operator would own those of a section that it
+// fills in, and a server-side apply, as by Helm 4, could not change them.
 import { DEFAULTS } from './defaults.ts';
 import { LIST_ITEMS_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
@@ -7,10 +10,11 @@ import { DURATION_PATTERN } from './time.ts';
 
 const SOURCES: Readonly<Record<string, Schema>> = {
   enabled: flag(
-    'Whether the port uses TLS. A running cluster is changed without a failed call. To go back to plain text, set this to false; remove the rest once status.encrypted does not have the port.',
-    { default: true },
+    'Whether the port uses TLS (default: true). A running cluster is changed without a failed call.',
   ),
-  auto: flag('The operator creates a certificate authority and certificates, and renews them.'),
+  auto: flag(
+    'The operator creates a certificate authority and certificates, and renews them. The operator sets this field if the port has no other source, and removes it if it has one.',
+  ),
   secretRef: record(
     'A Secret in the same namespace with tls.crt, tls.key and ca.crt. Renewed files are read without a restart.',
     { name: objectName('Name.') },
@@ -49,19 +53,23 @@ const SOURCES: Readonly<Record<string, Schema>> = {
 const NAME_PATTERN = '^(([*][.])?[-a-zA-Z0-9]+([.][-a-zA-Z0-9]+)*|[0-9a-fA-F:.]+)$';
 
 export const TLS_SCHEMA: Schema = record(
-  'Encryption. Each port has one source of certificates; without any it uses plain text.',
+  'Encryption. In a new cluster, the operator sets auto for a port without a section. Removing a section changes nothing: the operator writes it again.',
   {
+    default: text(
+      'What a port without a section gets (default: Auto). The operator sets PlainText for a cluster that already runs in plain text. It never turns TLS off.',
+      { enum: ['Auto', 'PlainText'] },
+    ),
     client: record('The port for clients.', {
       ...SOURCES,
-      clientCertAuth: flag('Whether clients need a certificate from the same CA.', {
-        default: DEFAULTS.clientCertAuth,
-      }),
+      clientCertAuth: flag(
+        `Whether clients need a certificate from the same CA (default: ${DEFAULTS.clientCertAuth}).`,
+      ),
       ignoreCommonName: flag(
         "With clientCertAuth: the certificate is required, but its common name is no user, so clients log in with a password. Clients of the JSON gateway need this. It is etcd's --trusted-ca-file without --client-cert-auth.",
       ),
       reloadWithin: text(
-        'Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. With 0s it also ignores clients that are still connected.',
-        { pattern: DURATION_PATTERN, maxLength: 16, default: DEFAULTS.reloadWithin },
+        `Time that clients may take to reload renewed files (default: ${DEFAULTS.reloadWithin}). A CA rotation waits this long before the new CA signs, and again before the old CA is removed. With 0s it also ignores clients that are still connected.`,
+        { pattern: DURATION_PATTERN, maxLength: 16 },
       ),
       names: list(
         'Additional DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it.',

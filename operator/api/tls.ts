@@ -8,6 +8,15 @@ import { isOurRepository } from './versions.ts';
 export const SURFACES = ['client', 'peer'] as const;
 export type Surface = (typeof SURFACES)[number];
 
+type TlsSpec = NonNullable<EtcdClusterSpec['tls']>;
+
+/** A merge patch of spec.tls, in which null removes `auto`. */
+export type TlsFill = Pick<TlsSpec, 'default'> & {
+  readonly [Port in Surface]?: Omit<NonNullable<TlsSpec[Port]>, 'auto'> & {
+    readonly auto?: boolean | null;
+  };
+};
+
 /** The steps of a CA rotation; see reconcile/tls/ca-rotation.ts. */
 export const ROTATION_PHASES = ['Overlap', 'Reissue', 'Retire'] as const;
 export type RotationPhase = (typeof ROTATION_PHASES)[number];
@@ -38,7 +47,19 @@ export function wantedEncryption({ tls }: EtcdClusterSpec): readonly Surface[] {
 
 /** The ports on which members actually use TLS, regardless of the current spec. */
 export function encryptionOf({ spec, status }: EtcdCluster): readonly Surface[] {
-  return hasStarted(status) ? (status?.encrypted ?? []) : wantedEncryption(spec);
+  return status?.encrypted ?? (hasStarted(status) ? [] : wantedEncryption(spec));
+}
+
+/** The sections of spec.tls that need certificates: a disabled one does only while it is in use. */
+export function usedSections<Tls extends TlsSpec>(
+  cluster: EtcdCluster,
+  tls: Tls | undefined,
+): Pick<Partial<Tls>, Surface> {
+  const used = [wantedEncryption(cluster.spec), encryptionOf(cluster), openedPorts(cluster)].flat();
+  return {
+    ...(used.includes('client') && tls?.client && { client: tls.client }),
+    ...(used.includes('peer') && tls?.peer && { peer: tls.peer }),
+  };
 }
 
 /** Ports that accept both TLS and plain text during a switch. */
@@ -95,11 +116,12 @@ export function copiedSecrets(
 }
 
 /** Names of the Certificates to request from cert-manager. */
-export function requestsOf({ metadata, spec: { tls } }: EtcdCluster): readonly string[] {
-  const { server, client, peer } = issuedNames(metadata.name);
+export function requestsOf(cluster: EtcdCluster): readonly string[] {
+  const tls = usedSections(cluster, cluster.spec.tls);
+  const { server, client, peer } = issuedNames(cluster.metadata.name);
   return [
-    ...(tls?.client?.certManager === undefined ? [] : [server, client]),
-    ...(tls?.peer?.certManager === undefined ? [] : [peer]),
+    ...(tls.client?.certManager === undefined ? [] : [server, client]),
+    ...(tls.peer?.certManager === undefined ? [] : [peer]),
   ];
 }
 
@@ -107,10 +129,11 @@ export function requestsOf({ metadata, spec: { tls } }: EtcdCluster): readonly s
  * All Secrets with the cluster's certificates, including user-supplied ones. Sources come before
  * the Secrets that members mount.
  */
-export function secretsOf({ metadata: { name }, spec }: EtcdCluster): readonly string[] {
-  const names = tlsSecretNames(name);
-  const { client, peer } = spec.tls ?? {};
-  const copies = copiedSecrets(name, spec);
+export function secretsOf(cluster: EtcdCluster): readonly string[] {
+  const names = tlsSecretNames(cluster.metadata.name);
+  const tls = usedSections(cluster, cluster.spec.tls);
+  const { client, peer } = tls;
+  const copies = copiedSecrets(cluster.metadata.name, { tls });
   const all = [
     ...copies.map(({ source }) => source),
     ...(client?.auto === true ? [names.clientCa, names.server, names.client] : []),
@@ -119,6 +142,13 @@ export function secretsOf({ metadata: { name }, spec }: EtcdCluster): readonly s
   ];
   // One Secret may serve both ports.
   return [...new Set(all)];
+}
+
+/** The Secrets that peers would get, while it is undecided whether they move to TLS. */
+export function soughtPeerSecrets({ metadata, spec: { tls } }: EtcdCluster): readonly string[] {
+  if (tls?.peer !== undefined || tls?.default === 'PlainText') return [];
+  const { peerCa, peer, peerClient } = tlsSecretNames(metadata.name);
+  return [peerCa, peer, peerClient];
 }
 
 /** The revocation lists that an image of Go etcd would have to read. */

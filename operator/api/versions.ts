@@ -51,3 +51,7 @@ export function versionStep(from: string, to: string): VersionStep {
 export function isOurRepository(repository: string): boolean {
   return /(?:^|\/)etcd-ts$/.test(repository);
 }
+
+export function isOurImage(image: string): boolean {
+  return isOurRepository(image.replace(/[:@][^/]*$/, ''));
+}

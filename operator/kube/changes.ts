@@ -48,6 +48,12 @@ async function changeOther(
       return await setFinalizer(writer, cluster, true);
     case 'removeFinalizer':
       return await setFinalizer(writer, cluster, false);
+    case 'fillTls': {
+      // The resource version protects a section that the user has just written.
+      const { name, uid = '', resourceVersion } = cluster.metadata;
+      const patch = { metadata: { resourceVersion }, spec: { tls: change.tls } };
+      return await writer.patch('EtcdCluster', { namespace, name, uid }, patch);
+    }
     case 'answerRequest':
       return await removeAnnotation(writer, cluster, change.annotation);
     case 'checkPod':

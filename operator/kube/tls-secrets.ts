@@ -6,7 +6,7 @@
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA, LABEL_CLUSTER } from '../api/labels.ts';
 import { sourceTlsOf } from '../api/takeover.ts';
-import { listsForGoEtcd, secretsOf } from '../api/tls.ts';
+import { listsForGoEtcd, secretsOf, soughtPeerSecrets } from '../api/tls.ts';
 import { fingerprintsOf, inspect, readBundle } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
@@ -67,7 +67,11 @@ export class TlsSecrets {
   ): Promise<ReadonlyMap<string, ObservedSecret>> {
     const { namespace = 'default', uid } = cluster.metadata;
     const lists = listsForGoEtcd(cluster).map(({ name }) => name);
-    const names = [...new Set([secretsOf(cluster), sourceTlsOf(cluster) ?? [], lists].flat())];
+    const names = [
+      ...new Set(
+        [secretsOf(cluster), soughtPeerSecrets(cluster), sourceTlsOf(cluster) ?? [], lists].flat(),
+      ),
+    ];
     return new Map(
       await Promise.all(
         names.map(async (name): Promise<[string, ObservedSecret]> => {
@@ -114,7 +118,9 @@ export class TlsSecrets {
     const wanted = origin.wanted === '' ? pair.certificate : origin.wanted;
     const trustedBefore = before?.material.ca ?? '';
     const former = before?.former ?? '';
-    const rest = others === 'restored' ? [trustedBefore, former] : [trustedBefore, origin.known];
+    const also =
+      act.alsoTrusts && (await this.#usable(namespace, act.alsoTrusts, signal)).material.ca;
+    const rest = [trustedBefore, others === 'restored' ? former : origin.known, also ?? ''];
     const dropped = others === 'dropped' ? trustedBefore : '';
     const data = {
       'tls.crt': secretValue(pair.certificate),

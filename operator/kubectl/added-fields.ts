@@ -41,6 +41,7 @@ export const ADDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   '0.6.0': [],
   '0.7.0': ['EtcdUser.spec.secretKeys'],
   '0.8.0': [
+    'EtcdCluster.spec.tls.default',
     'EtcdUser.spec.certificate',
     'EtcdUser.spec.passwordSecret',
     'EtcdUser.spec.secretTemplate',
@@ -60,6 +61,7 @@ const HARMLESS: readonly string[] = [
   'spec.pod.antiAffinity',
   'spec.secretTemplate',
   'spec.service.aliases',
+  'spec.tls.default',
 ];
 
 const NO_AGE = 'supports neither encryption nor Azure';

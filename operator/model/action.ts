@@ -11,6 +11,7 @@ import type {
 } from '../api/kube-objects.ts';
 import type { ObjectMeta, StringMap } from '../api/meta.ts';
 import type { EventReason } from '../api/reasons.ts';
+import type { TlsFill } from '../api/tls.ts';
 import type { AuthCall } from './auth.ts';
 import type { AgentPod } from './backups.ts';
 import type { CertificateRequest } from './cert-manager.ts';
@@ -33,6 +34,7 @@ export interface Named {
 /** An action without its Event. */
 type Act =
   | { readonly kind: 'addFinalizer' | 'removeFinalizer' }
+  | { readonly kind: 'fillTls'; readonly tls: TlsFill }
   /** Removes a request annotation from the EtcdCluster. The event is the response. */
   | { readonly kind: 'answerRequest'; readonly annotation: string }
   | { readonly kind: 'createMember'; readonly member: EtcdMember }
@@ -91,6 +93,8 @@ type Act =
       readonly isTrustOnly?: true;
       /** Drops the other trusted CAs, or restores those dropped last. By default they are kept. */
       readonly others?: 'dropped' | 'restored';
+      /** Another Secret, whose CAs are trusted too. */
+      readonly alsoTrusts?: string;
     }
   /** Makes the cluster the owner of an ownerless object that has its labels. */
   | {

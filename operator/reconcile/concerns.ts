@@ -23,7 +23,7 @@ import { defragment } from './storage/defragment.ts';
 import { remedyNoSpace } from './storage/no-space.ts';
 import { takeOver } from './takeover/takeover.ts';
 import { awaitCertificates } from './tls/certificates.ts';
-import { changeEncryption } from './tls/encryption.ts';
+import { changeEncryption, reportEncryption } from './tls/encryption.ts';
 import { awaitAuth } from './users/auth.ts';
 import type { Concern } from './view/step.ts';
 
@@ -86,6 +86,7 @@ export const CONCERNS: readonly ConcernEntry[] = [
     restarts: true,
   },
   { run: defragment, does: 'one member at a time, where it frees enough' },
+  { run: reportEncryption, does: 'reports what a change of TLS lacks to start' },
   { run: awaitAuth, does: 'reports users or passwords that are not set yet' },
   { run: reportEarlier, does: 'reports what an earlier cluster of this name left' },
   { run: placeLeader, does: 'moves leadership to a [preferred zone](placement.md#the-leader)' },

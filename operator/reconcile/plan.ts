@@ -23,11 +23,11 @@ import { nodeWaitBlocker } from './checks/preflight.ts';
 import { CONCERNS } from './concerns.ts';
 import { deleteCluster, isOrphaning } from './lifecycle/deletion.ts';
 import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
-import { recordPlainPeers, withKeptPeerScheme } from './lifecycle/kept-volumes.ts';
 import { answerRecoveryRequest } from './lifecycle/recovery.ts';
 import { reconcileRestoreObjects } from './lifecycle/restore-fetch.ts';
 import { hibernatedForRestore } from './lifecycle/restore-in-place.ts';
 import { answerRestoreRequest } from './lifecycle/restore-request.ts';
+import { awaitSections, fillTls } from './lifecycle/tls-defaults.ts';
 import { disarmLeftovers } from './members/corrupt.ts';
 import { cleanUpRemoved } from './members/removal.ts';
 import { adoptMembers } from './objects/adopt.ts';
@@ -87,7 +87,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
     endsStreamsByDefault: endsStreamsByDefault({ ...observed, pods }),
     defaultQuotaMode: defaultQuotaModeOf(cluster, pods, observed.claims),
   };
-  const view = buildView(observed, withKeptPeerScheme(context, observed), nowMs);
+  const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);
   const wanted = withoutDuplicates([...upkeep, ...inChain('step', decided.actions), ...last]);
   assertInvariants(view, decided, wanted);
@@ -133,8 +133,8 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
   if (deletion !== undefined) return onlyStep(deletion);
   const { invalidSpec } = view.observed;
   if (invalidSpec?.fallback === 'none') return onlyStep(idle('InvalidSpec', invalidSpec.problems));
-  const plainPeers = recordPlainPeers(view);
-  if (plainPeers !== undefined) return onlyStep(plainPeers);
+  const sections = awaitSections(view);
+  if (sections !== undefined) return onlyStep(sections);
   if (cluster.metadata.finalizers?.includes(CLUSTER_FINALIZER) !== true)
     return onlyStep(addFinalizer());
   const earlier = settleEarlier(view);
@@ -144,6 +144,7 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
   if (earlier !== undefined) return onlyStep(earlier);
   const records = recordMembers(view);
   const upkeep = [
+    ...fillTls(view),
     ...adoptLate(view),
     ...records,
     ...reconcileServices(view),
@@ -302,7 +303,8 @@ function untilDueMs({ observed, nowMs }: ClusterView, held: readonly Action[]): 
 function requeueAfterMs(view: ClusterView, actions: readonly Action[], step: Step): number {
   if (actions.length > 0) return REQUEUE_AFTER_ACT_MS;
   const { caRotation, opened } = view.cluster.status ?? {};
-  if (caRotation !== undefined || opened !== undefined) return REQUEUE_WAITING_MS;
+  const isHeld = step.reason === 'RollQueued' || step.reason === 'OutsideWindow';
+  if (caRotation !== undefined || (opened !== undefined && !isHeld)) return REQUEUE_WAITING_MS;
   if (view.cluster.status?.takeover?.phase === 'HandingOver') return REQUEUE_WAITING_MS;
   if (step.reason === 'Converged' || step.reason === 'Paused') return REQUEUE_STEADY_MS;
   return view.clusterId === undefined || step.isMoving !== false

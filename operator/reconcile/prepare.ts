@@ -1,5 +1,5 @@
-// Sanitizes the observed state for planning: a valid spec, no times in the future, and no members
-// from another cluster.
+// Sanitizes the observed state for planning: a complete and valid spec, no times in the future, and
+// no members from another cluster.
 
 import { defaultQuota, ETCD_DEFAULT_QUOTA } from '../api/default-quota.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
@@ -10,22 +10,30 @@ import { formatTime } from '../api/time.ts';
 import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
 import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
-import { withKeptSwitch } from './lifecycle/kept-volumes.ts';
+import { withRunningSchemes } from './lifecycle/running-schemes.ts';
+import { withTlsDefaults } from './lifecycle/tls-defaults.ts';
 import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
 import { continuedPods } from './view/ownership.ts';
 import { withSourceList } from './view/source.ts';
 
-export function prepare(seen: Observed, nowMs: number): Observed {
-  const valid = seen.invalidSpec === undefined ? withValidSpec(seen.cluster) : seen;
-  const status = withGrownSizes(withQuotaOfPods(valid.cluster, seen), seen, nowMs);
+export function prepare(stored: Observed, nowMs: number): Observed {
+  const seen = withCompleteSpec(stored);
+  const status = withGrownSizes(withQuotaOfPods(seen.cluster, seen), seen, nowMs);
   const timely = status === undefined ? {} : { status: withoutFutureTimes(status, nowMs) };
   const observed = withoutRestoredMembers({
     ...withSourceList(seen),
-    ...valid,
-    cluster: { ...valid.cluster, ...timely },
+    cluster: { ...seen.cluster, ...timely },
     outcomes: withoutFutureOutcomes(seen.outcomes, nowMs),
   });
-  return withKeptSwitch(observed, nowMs);
+  return withRunningSchemes(observed, nowMs);
+}
+
+/** The defaults of spec.tls may break a rule, and are not written into an invalid spec. */
+function withCompleteSpec(stored: Observed): Observed {
+  if (stored.invalidSpec !== undefined) return stored;
+  const complete = withTlsDefaults(stored);
+  const valid = withValidSpec(complete.cluster);
+  return valid.invalidSpec === undefined ? complete : { ...stored, ...valid };
 }
 
 /** A cluster whose status was lost looks new, but has data. It keeps the quota that it has. */

@@ -6,7 +6,7 @@ import { followsRelease } from '../api/defaults.ts';
 import { API_VERSION, type EtcdCluster, type ResolvedSpec } from '../api/etcd-cluster.ts';
 import type { OwnerReference } from '../api/meta.ts';
 import type { MemberPlace } from '../api/names.ts';
-import { encryptionOf, openedPorts, type Surface } from '../api/tls.ts';
+import { encryptionOf, openedPorts, type Surface, usedSections } from '../api/tls.ts';
 import { isOurRepository } from '../api/versions.ts';
 
 export interface ClusterContext {
@@ -47,7 +47,7 @@ export function clusterContext(
     namespace,
     uid,
     token,
-    spec,
+    spec: { ...spec, tls: usedSections(cluster, spec.tls) },
     pinnedVersion,
     targetVersion,
     encrypted,

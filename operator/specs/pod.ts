@@ -26,6 +26,7 @@ import {
   type MemberPlace,
   PORTS,
 } from '../api/names.ts';
+import { isOurImage } from '../api/versions.ts';
 import { archiveEnv, archiveMounts, archiveVolumes } from './archive.ts';
 import { type ClusterContext, imageOf, ownerOf, placeOf } from './context.ts';
 import { etcdArgs } from './etcd-flags.ts';
@@ -36,7 +37,7 @@ import { hashedSchedulingOf, schedulingOf } from './scheduling.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
 import { takeoverEnv } from './takeover.ts';
 import { tenancyEnv } from './tenancy.ts';
-import { tlsMounts, tlsVolumes } from './tls-files.ts';
+import { etcdctlEnv, tlsMounts, tlsVolumes } from './tls-files.ts';
 
 /** Fields that are copied from spec.pod unchanged. */
 const GIVEN = [
@@ -78,6 +79,8 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
   const lastWords = isAudited
     ? {}
     : ({ terminationMessagePolicy: 'FallbackToLogsOnError' } as const);
+  // Nor is this. Go etcd would log the variable as unknown.
+  const env = [...(isOurImage(image) ? etcdctlEnv(context) : []), ...etcd.env];
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -105,7 +108,7 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
     },
     spec: {
       ...spec,
-      containers: [{ ...etcd, ...lastWords }, ...sidecars],
+      containers: [{ ...etcd, ...lastWords, env }, ...sidecars],
       ...schedulingOf(context, request.outgoing ?? []),
     },
   };

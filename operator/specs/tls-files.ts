@@ -1,6 +1,6 @@
 // Builds the volumes and flags for a member's certificates. The kubelet replaces the files when a
 // Secret changes, and etcd reads them at each handshake.
-import type { PassedOn } from '../api/kube-objects.ts';
+import type { EnvVar, PassedOn } from '../api/kube-objects.ts';
 import { SURFACES, tlsSecretNames } from '../api/tls.ts';
 import { type ClusterContext, takesTls } from './context.ts';
 import { SECRET_FILE_MODE } from './limits.ts';
@@ -48,6 +48,15 @@ export function tlsMounts(
     mountPath: `${DIRECTORY}/${name}`,
     readOnly: true,
   }));
+}
+
+/**
+ * Lets the etcdctl of our image call its own member without flags. ETCDCTL_CACERT and its like
+ * would make every command fail that passes the flags itself.
+ */
+export function etcdctlEnv(context: ClusterContext): readonly EnvVar[] {
+  if (settingsOf(context).client === undefined) return [];
+  return [{ name: 'ETCD_TS_MEMBER_TLS', value: `${DIRECTORY}/tls-server` }];
 }
 
 export function tlsArgs(context: ClusterContext): readonly string[] {

@@ -12,7 +12,7 @@ cluster() { kubectl --context "$context" "$@"; }
 kube() { cluster -n etcd-ts-tour "$@"; }
 say() { printf '\n== %s\n' "$*"; }
 # Inside a member that the tour leaves alone.
-ctl() { kube exec "$survivor" -c etcd -- etcdctl --endpoints=http://main-client:2379 "$@"; }
+ctl() { kube exec "$survivor" -c etcd -- etcdctl --endpoints=https://main-client:2379 "$@"; }
 
 remove_namespaces() {
   for namespace in $(cluster get namespaces -o name | sed 's,.*/,,' | grep -xE "$namespaces"); do

@@ -17,7 +17,7 @@ const ACCESS = [
     `${prints('3\\.7\\.1')} && ${SERVES}`,
     'create; ctl del greeting',
   ),
-  step('backup', 'port-forward', `${prints('TOTAL KEYS')} && grep greeting main.db`),
+  step('backup', 'snapshot save', `${prints('TOTAL KEYS')} && grep greeting main.db`),
   step('troubleshooting', 'logs deployment', prints('"name":"main"')),
   step('troubleshooting', 'logs -l', prints('ready to serve client requests')),
   step('troubleshooting', 'kubectl exec', prints('main-peers.*true')),

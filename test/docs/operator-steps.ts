@@ -78,6 +78,7 @@ kubectl patch --local -f manifests/samples/three-members.yaml --type=merge -o ya
   ),
   step('tls', 'rotate-ca', 'main .status.conditions | grep Overlap'),
   step('tls', 'RotatingAuthorities', prints('[a-z]')),
+  step('tls', '"reloadWithin"', 'main .spec.tls.client.reloadWithin | grep 0s'),
   step(
     'install',
     'kubectl create namespace',

@@ -149,6 +149,8 @@ export class Stage {
         storage: { size: '1Gi' },
         replacement: { unhealthyAfter: '1m' },
         ...spec,
+        // The writer and the watcher call in plain text unless the scenario is about TLS.
+        tls: { default: 'PlainText', ...(spec['tls'] as Json | undefined) },
       },
     });
   }

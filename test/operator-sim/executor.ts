@@ -18,6 +18,7 @@ import type { Plan } from '../../operator/reconcile/plan.ts';
 import { withAttempt } from '../../operator/reconcile/view/failures.ts';
 import { withOutcome } from '../../operator/reconcile/view/outcomes.ts';
 import { applied } from '../support/managed-fields.ts';
+import { mergePatch } from '../support/merge-patch.ts';
 import { memberOf, type Process, Violation } from './etcd-model.ts';
 import { isForeign } from './meddling.ts';
 import { adoptObject } from './restored-objects.ts';
@@ -51,7 +52,11 @@ export function execute(
     if (index === interference.diesAfter) return died(world, trace);
     const { chain, kind, event } = action;
     if (chain !== undefined && ended.has(chain)) continue;
-    const problem = attempt(world, action, interference.failureChance);
+    const isStale = seen.metadata.resourceVersion !== world.api.cluster?.metadata.resourceVersion;
+    const problem =
+      kind === 'fillTls' && isStale
+        ? 'conflict'
+        : attempt(world, action, interference.failureChance);
     trace.push(`${kind}: ${event.message}${problem === undefined ? '' : ` (${problem})`}`);
     const refusal = problem === undefined ? undefined : refusalOf(problem);
     world.outcomes = withAttempt(world.outcomes, action, {
@@ -114,6 +119,9 @@ function writeStatus({ api }: World, plan: Plan, seen: EtcdCluster): void {
 export function perform(world: World, action: Action): string | undefined {
   const { api, etcd, nowMs } = world;
   switch (action.kind) {
+    case 'fillTls':
+      api.editSpec((spec) => mergePatch(spec, { tls: action.tls }));
+      return undefined;
     case 'addFinalizer':
       return setFinalizers(world, [CLUSTER_FINALIZER]);
     case 'removeFinalizer':

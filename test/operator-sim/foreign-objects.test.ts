@@ -58,7 +58,8 @@ it.each<[string, ObservedRequest, { cluster?: string }, string[]]>([
   ],
 ])('with cert-manager, %s', (_what, request, label, kinds) => {
   const { seen, nowMs } = born(AUTO_TLS);
-  const tls = { client: { certManager: { issuerRef: { name: 'issuer' } } } };
+  const client = { certManager: { issuerRef: { name: 'issuer' } } };
+  const tls = { ...seen.cluster.spec.tls, client };
   const cluster = { ...seen.cluster, spec: { ...seen.cluster.spec, tls } };
   const secrets = new Map(seen.secrets)
     .set('main-server-issued', { ...foreign(seen, 'main-server-tls'), ...label })

@@ -13,6 +13,7 @@ import type { Action } from '../../operator/model/action.ts';
 import type { Observed } from '../../operator/model/observed.ts';
 import { type Plan, plan } from '../../operator/reconcile/plan.ts';
 import { sealedCluster } from '../../operator/specs/initial-cluster.ts';
+import { checkPorts, dropTls, PLAIN_TEXT } from './closed.ts';
 import { memberOf, Violation } from './etcd-model.ts';
 import { execute, type Interference } from './executor.ts';
 import { deleteBesideOutage, deleteSeed, fill, heal, replaceWiped, strike } from './faults.ts';
@@ -49,6 +50,7 @@ const USERS = 6_000_000_011;
 const HOARDERS = 7_000_000_001;
 const GROWERS = 8_000_000_011;
 const DELETERS = 9_000_000_001;
+const REPLACERS = 11_000_000_021;
 const RETURNERS = 10_000_000_019;
 /** More than anybody raises storage.size to in a storm. */
 const GROWTH_LIMIT = '64Gi';
@@ -78,10 +80,10 @@ export function runHistory(seed: number): HistoryResult {
   const isEncrypted = locks.chance(0.5);
   const hoarders = new Prng(seed + HOARDERS);
   const isHoarding = hoarders.chance(0.5);
-  const tls = { client: { auto: true }, peer: { auto: true } };
+  const replacers = new Prng(seed + REPLACERS);
   const people = new Prng(seed + USERS);
   const hasUsers = people.chance(0.5);
-  const whole = { ...spec, ...(isEncrypted ? { tls } : {}), ...(hasUsers ? AUTH_SPEC : {}) };
+  const whole = { ...spec, ...(isEncrypted ? {} : PLAIN_TEXT), ...(hasUsers ? AUTH_SPEC : {}) };
   const world = new World(whole, prng);
   const trace: string[] = [];
   const calmness = prng.unit();
@@ -108,6 +110,10 @@ export function runHistory(seed: number): HistoryResult {
       if (isHoarding && hoarders.chance(0.05)) note(trace, world, fill(world));
       if (isHardBorn && births.chance(0.3)) note(trace, world, deleteSeed(world));
       if (isHasty && deleters.chance(0.2)) note(trace, world, deleteBesideOutage(world, deleters));
+      // Before it has an ID, a cluster that loses its opt-out is rightly closed.
+      const mayReplace = isEncrypted || world.api.cluster?.status?.clusterID !== undefined;
+      if (mayReplace && replacers.chance(0.01)) note(trace, world, dropTls(world));
+      checkPorts(world, !isEncrypted);
       world.pass(prng.chance(0.05) ? 300_000 : prng.between(1_000, 20_000));
       if (prng.chance(0.05)) continue;
       reconcile(world, trace, {
@@ -121,6 +127,7 @@ export function runHistory(seed: number): HistoryResult {
     heal(world);
     note(trace, world, 'calm');
     const calmRounds = settle(world, trace);
+    checkPorts(world, !isEncrypted);
     if (isEncrypted && world.api.cluster?.spec.replicas !== 0) checkTrust(world);
     if (hasUsers && world.api.cluster?.spec.replicas !== 0) checkUsers(world);
     const returners = new Prng(seed + RETURNERS);

@@ -4,8 +4,6 @@
 // members that never find each other, or data on a port without TLS.
 import { expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
-import { findCondition } from '../../operator/api/conditions.ts';
-import { keptSchemes } from '../../operator/reconcile/lifecycle/kept-volumes.ts';
 import { SCHEME_MARKS } from '../../operator/specs/pvc.ts';
 import { collectGarbage, deleteCluster } from './garbage-collector.ts';
 import { reconcile, settle } from './history.ts';
@@ -67,14 +65,10 @@ it.each([
   const world = running(before);
   remove(world);
   world.api.createCluster(specOf(after), world.nowMs);
-  world.pass(1);
-  const scheme = before ? 'https' : 'http';
-  expect(keptSchemes(world.observe(0))).toEqual({ client: scheme, peer: scheme });
   expect(playUntilReady(world)).toBe(!(before && after));
   expect(world.api.cluster.status.encrypted).toEqual(after ? ['client', 'peer'] : undefined);
   for (const { metadata } of world.api.claims.values())
     expect(metadata.annotations[SCHEME_MARKS.peer]).toBe(after ? 'https' : 'http');
-  expect(keptSchemes(world.observe(0))).toBeUndefined();
 });
 
 it('a cluster returns that was deleted between two updates of peer URLs', () => {
@@ -91,9 +85,7 @@ it('volumes without a record start in plain text if the spec has no tls.peer', (
   const world = running(false);
   remove(world, false);
   world.api.createCluster({ replicas: 3 }, world.nowMs);
-  round(world);
-  world.api.editSpec(() => specOf(true));
-  playUntilReady(world);
+  expect(playUntilReady(world)).toBe(true);
   expect(world.api.cluster.status.encrypted).toEqual(['client', 'peer']);
 });
 
@@ -101,17 +93,5 @@ it('volumes without a record stay closed if the spec has tls.peer', () => {
   const world = running(true);
   remove(world, false);
   world.api.createCluster(specOf(true), world.nowMs);
-  expect(playUntilReady(world)).toBe(false);
-});
-
-it('volumes of peers with TLS wait for certificates, and say so', () => {
-  const world = running(true);
-  remove(world);
-  world.api.createCluster({ replicas: 3 }, world.nowMs);
-  for (let count = 0; count < 5; count++) round(world);
-  expect(world.api.pods.size).toBe(0);
-  const { message } = findCondition(world.api.cluster.status.conditions, 'Progressing');
-  expect(message).toContain('set tls.peer.auto');
-  world.api.editSpec(() => specOf(true));
   expect(playUntilReady(world)).toBe(false);
 });

@@ -4,7 +4,7 @@
 
 import type { Prng } from '../../lib/base/prng.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../../operator/api/labels.ts';
-import { secretsOf } from '../../operator/api/tls.ts';
+import { secretsOf, soughtPeerSecrets } from '../../operator/api/tls.ts';
 import type { Action } from '../../operator/model/action.ts';
 import type { ObservedSecret } from '../../operator/model/secrets.ts';
 import { Violation } from './etcd-model.ts';
@@ -25,7 +25,8 @@ export interface Secret {
 }
 
 export function observeSecrets({ api, areSecretsHidden }: World): Map<string, ObservedSecret> {
-  const names = api.cluster === undefined ? [] : secretsOf(api.cluster);
+  const names =
+    api.cluster === undefined ? [] : [...secretsOf(api.cluster), ...soughtPeerSecrets(api.cluster)];
   return new Map(
     names.map((name): [string, ObservedSecret] => {
       return [name, areSecretsHidden ? { kind: 'unknown', message: 'forbidden' } : look(name)];
@@ -81,7 +82,8 @@ export function issue(
   const wanted =
     'source' in template ? (origin?.trusted ?? []) : [origin?.fingerprint ?? fingerprint];
   const known = others === 'restored' ? (before?.former ?? []) : (origin?.trusted ?? []);
-  const rest = others === 'dropped' ? [] : [...(before?.trusted ?? []), ...known];
+  const also = api.secrets.get(act.alsoTrusts ?? '')?.trusted ?? [];
+  const rest = others === 'dropped' ? [] : [...(before?.trusted ?? []), ...known, ...also];
   api.secrets.set(name, {
     ...{ fingerprint, signer, notBeforeMs, notAfterMs },
     uid: before?.uid ?? `uid-of-${number}`,

@@ -5,8 +5,8 @@
 import type { Prng } from '../../lib/base/prng.ts';
 import {
   adminsOf,
-  callsAsRoot,
   hasAuth,
+  hasRootCertificate,
   OPERATOR_USER,
   operatorSecretName,
   ROOT,
@@ -26,6 +26,8 @@ import type { World } from './world.ts';
 interface User {
   readonly password?: string;
   readonly isAdmin: boolean;
+  /** Added without a password, as up to release 0.7.0. A new one is ignored. */
+  readonly hasNoPassword?: true;
 }
 
 const ROOT_SECRET = 'root-password';
@@ -57,7 +59,11 @@ export const AUTH_SPEC: Pick<EtcdClusterSpec, 'auth'> = {
 export function isLetIn({ users, api }: World): boolean {
   if (!users.isEnabled) return true;
   if (api.cluster === undefined) return false;
-  if (callsAsRoot(api.cluster) && users.users.get(ROOT)?.isAdmin === true) return true;
+  const isNamed = [...api.pods.values()].every(({ spec }) =>
+    spec.containers[0].args.includes('--client-cert-auth=true'),
+  );
+  const isRoot = isNamed && hasRootCertificate(api.cluster);
+  if (isRoot && users.users.get(ROOT)?.isAdmin === true) return true;
   return adminsOf(api.cluster).some(({ user, secret = '' }) => {
     const { password, isAdmin } = users.users.get(user) ?? {};
     return isAdmin === true && password !== undefined && password === users.secrets.get(secret);
@@ -97,6 +103,7 @@ export function observeUsers(world: World, isReachable: boolean): ObservedAuth |
       ...(found === undefined ? {} : { roles: found.isAdmin ? [ROOT] : [] }),
       ...(users.hasRootRole && user === ROOT ? { permissions: [] } : {}),
       ...(canTry ? { isLetIn: found.password === password } : {}),
+      ...(canTry && found.hasNoPassword ? { hasNoPassword: true } : {}),
     });
   }
   return { kind: 'known', isEnabled, accounts };
@@ -139,6 +146,7 @@ export function changeAuth(world: World, change: AuthCall): string | undefined {
       }
       return undefined;
     case 'userPassword': {
+      if (users.users.get(change.user)?.hasNoPassword) return undefined;
       const isAdmin = users.users.get(change.user)?.isAdmin ?? false;
       users.users.set(change.user, { ...passwordOf(change.secret), isAdmin });
       return undefined;
@@ -162,6 +170,7 @@ function remove(users: Users, change: AuthCall): undefined {
     case 'userDelete':
       if (users.usernames.includes(change.user)) throw new Violation(`${change.user} is deleted`);
       users.tenants.delete(change.user);
+      users.users.delete(change.user);
       return undefined;
     case 'roleDelete':
       if (change.role.startsWith(USER_MARK_PREFIX))
@@ -228,5 +237,6 @@ export function checkUsers({ users, api }: World): void {
     throw new Violation(`authentication is ${users.isEnabled}, and wanted: ${isWanted}`);
   }
   const isRight = users.users.get(ROOT)?.password === users.secrets.get(ROOT_SECRET);
-  if (isWanted && !isRight) throw new Violation('root has another password than its Secret');
+  if (isWanted && api.cluster.spec.auth?.rootSecretRef && !isRight)
+    throw new Violation('root has another password than its Secret');
 }

@@ -46,6 +46,9 @@ export const GOOD_SPECS: readonly EtcdClusterSpec[] = [
   { tls: { client: { secretRef: { name: 'x' }, clientCertAuth: false }, peer: { auto: true } } },
   { auth: { enabled: true, rootSecretRef: { name: 'root' } } },
   { auth: { enabled: true }, tls: { client: { auto: true } } },
+  { auth: { enabled: true } },
+  { auth: { enabled: true }, tls: { default: 'PlainText', client: {} } },
+  { tls: { client: { enabled: false }, peer: { auto: true, secretRef: { name: 'x' } } } },
   {
     tls: { client: { auto: true, ignoreCommonName: true, crlSecretRef: { name: 'a', key: 'b' } } },
   },
@@ -273,10 +276,13 @@ export const BAD_SPECS: readonly (readonly [string, EtcdClusterSpec])[] = [
   ['spec.options.autoCompactionRetention', { options: { autoCompactionMode: 'periodic' } }],
   ['spec.replacement.unhealthyAfter', { replacement: { unhealthyAfter: '59s' } }],
   ['spec.replacement.unhealthyAfter', { replacement: { unhealthyAfter: 'soon' } }],
-  ['spec.tls.client', { tls: { client: {} } }],
-  ['spec.tls.peer', { tls: { peer: { auto: true, secretRef: { name: 'x' } } } }],
+  ['spec.tls.client', { tls: { client: { auto: false } } }],
+  [
+    'spec.tls.peer',
+    { tls: { peer: { secretRef: { name: 'x' }, certManager: { issuerRef: { name: 'x' } } } } },
+  ],
   ['spec.tls.client.names[0]', { tls: { client: { auto: true, names: ['*.*.example.com'] } } }],
-  ['spec.auth', { auth: { enabled: true } }],
+  ['spec.auth', { auth: { enabled: true }, tls: { default: 'PlainText' } }],
   [
     'spec.auth',
     { auth: { enabled: true }, tls: { client: { auto: true, clientCertAuth: false } } },
@@ -412,7 +418,7 @@ export const CHANGES: readonly ChangeExample[] = [
     to: {},
     running: '3.7.1',
     encrypted: ['peer'],
-    problem: 'spec.tls.peer',
+    problem: '',
   },
   { from: { tls: { peer: { auto: true } } }, to: {}, running: '3.7.1', problem: '' },
   {

@@ -2,15 +2,27 @@
 {{ default .Release.Name .Values.fullnameOverride | trunc 50 | trimSuffix "-" }}
 {{- end }}
 
+{{- /*
+The section tls.client that the cluster will have, as YAML. The operator fills in one that the values lack: auto for a
+new cluster, and what it runs for an existing one.
+*/}}
+{{- define "etcd-ts-cluster.client" -}}
+{{- $tls := .Values.tls | default dict }}
+{{- $live := lookup "etcd-ts.io/v1alpha1" "EtcdCluster" .Release.Namespace (include "etcd-ts-cluster.name" .) }}
+{{- $isPlain := or $live (eq ($tls.default | default "") "PlainText") (.Values.bootstrap).takeover }}
+{{- $running := dig "spec" "tls" "client" (dict "enabled" (not $isPlain)) $live }}
+{{- toYaml (ternary $tls.client $running (hasKey $tls "client")) }}
+{{- end }}
+
 {{- /* Where the certificates of the client port come from: "issued", "supplied", or empty without TLS. */}}
 {{- define "etcd-ts-cluster.clientTls" -}}
-{{- $client := (.Values.tls).client | default dict }}
-{{- if and $client (dig "enabled" true $client) }}{{ if $client.secretRef }}supplied{{ else }}issued{{ end }}{{ end }}
+{{- $client := include "etcd-ts-cluster.client" . | fromYaml }}
+{{- if dig "enabled" true $client }}{{ if $client.secretRef }}supplied{{ else }}issued{{ end }}{{ end }}
 {{- end }}
 
 {{- /* The Secret with the password of root; empty if there are no users, or the issued certificate is root. */}}
 {{- define "etcd-ts-cluster.rootSecret" -}}
-{{- $client := (.Values.tls).client | default dict }}
+{{- $client := include "etcd-ts-cluster.client" . | fromYaml }}
 {{- $isRoot := and (eq (include "etcd-ts-cluster.clientTls" .) "issued") (dig "clientCertAuth" true $client) (not $client.ignoreCommonName) }}
 {{- if and (.Values.auth).enabled (not $isRoot) }}{{ dig "rootSecretRef" "name" "" .Values.auth }}{{ end }}
 {{- end }}

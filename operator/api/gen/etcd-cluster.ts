@@ -158,13 +158,15 @@ export interface EtcdClusterSpec {
     /** Entries of /etc/hosts. */
     readonly hostAliases?: readonly PassedOn[];
   };
-  /** Encryption. Each port has one source of certificates; without any it uses plain text. */
+  /** Encryption. In a new cluster, the operator sets auto for a port without a section. Removing a section changes nothing: the operator writes it again. */
   readonly tls?: {
+    /** What a port without a section gets (default: Auto). The operator sets PlainText for a cluster that already runs in plain text. It never turns TLS off. */
+    readonly default?: 'Auto' | 'PlainText';
     /** The port for clients. */
     readonly client?: {
-      /** Whether the port uses TLS. A running cluster is changed without a failed call. To go back to plain text, set this to false; remove the rest once status.encrypted does not have the port. */
+      /** Whether the port uses TLS (default: true). A running cluster is changed without a failed call. */
       readonly enabled?: boolean;
-      /** The operator creates a certificate authority and certificates, and renews them. */
+      /** The operator creates a certificate authority and certificates, and renews them. The operator sets this field if the port has no other source, and removes it if it has one. */
       readonly auto?: boolean;
       /** A Secret in the same namespace with tls.crt, tls.key and ca.crt. Renewed files are read without a restart. */
       readonly secretRef?: {
@@ -190,20 +192,20 @@ export interface EtcdClusterSpec {
           readonly group?: string;
         };
       };
-      /** Whether clients need a certificate from the same CA. */
+      /** Whether clients need a certificate from the same CA (default: true). */
       readonly clientCertAuth?: boolean;
       /** With clientCertAuth: the certificate is required, but its common name is no user, so clients log in with a password. Clients of the JSON gateway need this. It is etcd's --trusted-ca-file without --client-cert-auth. */
       readonly ignoreCommonName?: boolean;
-      /** Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. With 0s it also ignores clients that are still connected. */
+      /** Time that clients may take to reload renewed files (default: 5m). A CA rotation waits this long before the new CA signs, and again before the old CA is removed. With 0s it also ignores clients that are still connected. */
       readonly reloadWithin?: string;
       /** Additional DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it. */
       readonly names?: readonly string[];
     };
     /** The peer port. It always uses mutual TLS. */
     readonly peer?: {
-      /** Whether the port uses TLS. A running cluster is changed without a failed call. To go back to plain text, set this to false; remove the rest once status.encrypted does not have the port. */
+      /** Whether the port uses TLS (default: true). A running cluster is changed without a failed call. */
       readonly enabled?: boolean;
-      /** The operator creates a certificate authority and certificates, and renews them. */
+      /** The operator creates a certificate authority and certificates, and renews them. The operator sets this field if the port has no other source, and removes it if it has one. */
       readonly auto?: boolean;
       /** A Secret in the same namespace with tls.crt, tls.key and ca.crt. Renewed files are read without a restart. */
       readonly secretRef?: {

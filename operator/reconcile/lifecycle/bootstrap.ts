@@ -22,10 +22,10 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
   if (view.clusterId !== undefined) return undefined;
   return (
     latchClusterId(view) ??
+    adoptVolumes(view) ??
     awaitCertificates(view) ??
     awaitRoot(view) ??
     awaitBackup(view) ??
-    adoptVolumes(view) ??
     createSeed(view) ??
     dropLostSeed(view) ??
     reportUsedVolume(view) ??

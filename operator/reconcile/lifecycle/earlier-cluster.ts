@@ -10,7 +10,6 @@ import type { EtcdMember } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
 import { clusterLabels, LABEL_CLUSTER, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../../api/labels.ts';
 import { claimName, headlessServiceName, memberOfClaim } from '../../api/names.ts';
-import { sourceRootOf } from '../../api/takeover.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type { Observed } from '../../model/observed.ts';
 import { buildMember } from '../../specs/member.ts';
@@ -18,7 +17,7 @@ import { isOfCluster, isVouched } from '../view/identity.ts';
 import { hasOwner, isStaying } from '../view/ownership.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { clusterOf, keptVolumes } from './kept-volumes.ts';
+import { adoptSecrets, clusterOf, keptVolumes } from './kept-volumes.ts';
 
 /** Velero puts the name of the restore on everything it creates. */
 const LABEL_RESTORE = 'velero.io/restore-name';
@@ -184,27 +183,6 @@ function recordPods({ members, observed, context, spec }: ClusterView): Step | u
     return { kind: 'createMember', member, event: normal('MemberAdopted', `recorded ${name}`) };
   });
   return actions.length === 0 ? undefined : adopting(actions);
-}
-
-/**
- * Running members trust these certificates and passwords. operator/kube adopts only objects that an
- * operator wrote.
- */
-function adoptSecrets({ observed }: ClusterView): readonly Action[] {
-  const { secrets, logins, requests = [], cluster } = observed;
-  const brought = [cluster.spec.auth?.rootSecretRef?.name, sourceRootOf(cluster)];
-  const all = [
-    ...[...secrets, ...logins].map((entry) => ['Secret', ...entry] as const),
-    ...[...requests].map((entry) => ['Certificate', ...entry] as const),
-  ];
-  return all
-    .filter(([, name, seen]) => seen.kind === 'present' && !seen.isOwn && !brought.includes(name))
-    .map(([objectKind, name]) => ({
-      kind: 'adoptObject',
-      objectKind,
-      name,
-      event: normal('ObjectAdopted', `took over ${objectKind} ${name}, if an operator created it`),
-    }));
 }
 
 function adoptPod({ metadata: { name } }: Pod): Action {

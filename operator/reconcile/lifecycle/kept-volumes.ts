@@ -1,17 +1,16 @@
 // Adopts the volumes that an earlier cluster of the same name has left, as a StatefulSet does, so
 // that its clients never meet an empty store. adopt.ts then derives the members from them.
 //
-// The data holds the members' peer URLs, so they start with the peer scheme that the claims record,
-// and encryption.ts then changes it to that of the spec.
+// The data holds the members' peer URLs, so they start with the peer scheme that the claims record
+// (running-schemes.ts), and encryption.ts then changes it to that of the spec.
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { ANNOTATION_ADOPTED_FROM, LABEL_CLUSTER_UID, LABEL_RELEASED } from '../../api/labels.ts';
 import { memberOfClaim } from '../../api/names.ts';
-import { formatTime, parseTime } from '../../api/time.ts';
-import { hasStarted, SURFACES, type Surface } from '../../api/tls.ts';
+import { sourceRootOf } from '../../api/takeover.ts';
+import { parseTime } from '../../api/time.ts';
 import { type Action, normal } from '../../model/action.ts';
 import type { Observed } from '../../model/observed.ts';
-import type { ClusterContext } from '../../specs/context.ts';
-import { SCHEME_MARKS, SCHEMES, type Scheme } from '../../specs/pvc.ts';
+import { SCHEME_MARKS } from '../../specs/pvc.ts';
 import { originsOf } from '../view/identity.ts';
 import { ADOPTED_START_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
@@ -32,47 +31,11 @@ export function keptText({ observed }: ClusterView): string {
   return `; volumes of an earlier cluster of this name are kept and not used: ${names.join(', ')}`;
 }
 
-/**
- * What the members on the volumes to adopt ran; undefined if there are no such volumes. A port is
- * undefined if its cluster was deleted under release 0.7.0 or earlier, which recorded nothing.
- */
-export function keptSchemes(observed: Observed): Record<Surface, Scheme | undefined> | undefined {
+/** The volumes that the cluster will start on; none while it is unclear which those are. */
+export function continuedVolumes(observed: Observed): Claims {
   const kept = adoptable(observed);
-  if (kept.length === 0) return undefined;
-  return { client: schemeOf(kept, 'client'), peer: schemeOf(kept, 'peer') };
-}
-
-/**
- * Up to release 0.7.0, which recorded nothing, a spec without tls.peer meant plain text. This must
- * be written down before that section is filled in.
- */
-export function recordPlainPeers({ observed, cluster }: ClusterView): Step | undefined {
-  const ran = keptSchemes(observed);
-  if (ran === undefined || (ran.peer ?? cluster.spec.tls?.peer) !== undefined) return undefined;
-  const annotations = { [SCHEME_MARKS.peer]: 'http' };
-  const actions = adoptable(observed).map(({ metadata: { name, uid = '' } }): Action => {
-    const event = normal('VolumeMarked', `set ${SCHEME_MARKS.peer} of ${name}`);
-    return { kind: 'labelClaim', name, uid, labels: {}, annotations, event };
-  });
-  return { actions, reason: 'Creating', message: 'found the volumes of an earlier cluster' };
-}
-
-/** Opens the peer port to both schemes for volumes that were left in the middle of a switch. */
-export function withKeptSwitch(observed: Observed, nowMs: number): Observed {
-  const { cluster } = observed;
-  const isDue = cluster.status?.opened === undefined && hasPeerCertificates(observed);
-  if (!isDue || peerSchemeToStart(observed) !== 'both') return observed;
-  const opened = { ports: ['peer'], since: formatTime(nowMs) } as const;
-  return { ...observed, cluster: { ...cluster, status: { ...cluster.status, opened } } };
-}
-
-export function withKeptPeerScheme(context: ClusterContext, observed: Observed): ClusterContext {
-  const scheme = peerSchemeToStart(observed);
-  if (scheme === undefined || scheme === 'both' || !hasPeerCertificates(observed)) return context;
-  const encrypted = SURFACES.filter((port) =>
-    port === 'peer' ? scheme === 'https' : context.encrypted.includes(port),
-  );
-  return { ...context, encrypted };
+  const isAmbiguous = new Set(kept.map(clusterOf)).size > 1;
+  return isAmbiguous || !startsFromVolumes(observed) ? [] : [...kept, ...ownVolumes(observed)];
 }
 
 export function adoptVolumes(view: ClusterView): Step | undefined {
@@ -89,11 +52,6 @@ export function adoptVolumes(view: ClusterView): Step | undefined {
     const message = `volumes of several earlier clusters exist; delete all but one set. Oldest first: ${sets.sort().join('; ')}`;
     return { actions: [], reason: 'VolumesAmbiguous', message, isMoving: false };
   }
-  if ((schemeOf(kept, 'peer') ?? 'http') !== 'http' && !hasPeerCertificates(view.observed)) {
-    const message =
-      'the members on the kept volumes call each other with TLS, and need certificates to start: set tls.peer.auto to true. With tls.peer.enabled false, they then change to plain text';
-    return { actions: [], reason: 'Creating', message, isMoving: false };
-  }
   const actions = kept.map((claim): Action => {
     const { name, uid = '' } = claim.metadata;
     const labels = { [LABEL_CLUSTER_UID]: view.context.uid };
@@ -101,7 +59,29 @@ export function adoptVolumes(view: ClusterView): Step | undefined {
     const event = normal('VolumeAdopted', `took over ${name} of an earlier cluster`);
     return { kind: 'labelClaim', name, uid, labels, annotations, event };
   });
-  return { actions, reason: 'Creating', message: `taking over ${kept.length} volumes` };
+  const message = `taking over ${kept.length} volumes`;
+  return { actions: [...adoptSecrets(view), ...actions], reason: 'Creating', message };
+}
+
+/**
+ * The members and their clients trust these certificates and passwords. operator/kube adopts only
+ * objects that an operator wrote.
+ */
+export function adoptSecrets({ observed }: ClusterView): readonly Action[] {
+  const { secrets, logins, requests = [], cluster } = observed;
+  const brought = [cluster.spec.auth?.rootSecretRef?.name, sourceRootOf(cluster)];
+  const all = [
+    ...[...secrets, ...logins].map((entry) => ['Secret', ...entry] as const),
+    ...[...requests].map((entry) => ['Certificate', ...entry] as const),
+  ];
+  return all
+    .filter(([, name, seen]) => seen.kind === 'present' && !seen.isOwn && !brought.includes(name))
+    .map(([objectKind, name]) => ({
+      kind: 'adoptObject',
+      objectKind,
+      name,
+      event: normal('ObjectAdopted', `took over ${objectKind} ${name}, if an operator created it`),
+    }));
 }
 
 /** Names what the members on adopted volumes need, since the operator cannot see inside those. */
@@ -135,27 +115,6 @@ function adoptable(observed: Observed): Claims {
 function startsFromVolumes({ cluster: { spec, status } }: Observed): boolean {
   const source = spec.bootstrap?.restore ?? spec.bootstrap?.takeover ?? status?.restoring;
   return source === undefined && (spec.storage?.medium ?? 'Disk') === 'Disk';
-}
-
-/** Undefined once the status holds the scheme. */
-function peerSchemeToStart(observed: Observed): Scheme | undefined {
-  if (hasStarted(observed.cluster.status) || !startsFromVolumes(observed)) return undefined;
-  const kept = adoptable(observed);
-  const isAmbiguous = new Set(kept.map(clusterOf)).size > 1;
-  return isAmbiguous ? undefined : schemeOf([...kept, ...ownVolumes(observed)], 'peer');
-}
-
-/** The claims differ if their cluster was deleted while they were being marked. */
-function schemeOf(claims: Claims, port: Surface): Scheme | undefined {
-  const recorded = SCHEMES.filter((scheme) =>
-    claims.some(({ metadata }) => metadata.annotations?.[SCHEME_MARKS[port]] === scheme),
-  );
-  return recorded.length > 1 ? 'both' : recorded[0];
-}
-
-function hasPeerCertificates({ cluster }: Observed): boolean {
-  const { auto, secretRef, certManager } = cluster.spec.tls?.peer ?? {};
-  return auto === true || (secretRef ?? certManager) !== undefined;
 }
 
 function ownVolumes({ claims, cluster }: Observed): Claims {

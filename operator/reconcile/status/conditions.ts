@@ -11,7 +11,7 @@ import { atLimit } from '../storage/auto-grow.ts';
 import { notGrown, whyNotGrown } from '../storage/volume-expansion.ts';
 import { interference } from '../takeover/report.ts';
 import { evaluateRotation } from '../tls/ca-rotation.ts';
-import { securedCondition } from '../tls/certificates.ts';
+import { securedCondition } from '../tls/secured.ts';
 import { evaluateAuth } from '../users/auth.ts';
 import { corruptMembers, hasNoSpaceAlarm } from '../view/fitness.ts';
 import { evaluatePlacement, sharedNodeText } from '../view/placement.ts';

@@ -41,9 +41,10 @@ export function reportWait(
   if (progress === undefined || progress.reason === 'Paused') return { status, actions: [] };
   // A cluster scaled to zero is not expected to archive.
   const isAsleep = findCondition(conditions, 'Available')?.reason === 'ScaledToZero';
-  const troubles = conditions.filter(
-    ({ type, status: is }) => TROUBLED[type] === is && !(isAsleep && type === 'Archived'),
-  );
+  const troubles = conditions
+    .filter(({ type, status: is }) => TROUBLED[type] === is && !(isAsleep && type === 'Archived'))
+    // The spec asks for an open port, so nothing is awaited.
+    .filter(({ reason }) => reason !== 'PortOpen');
   const rotation = findCondition(conditions, 'RotatingAuthorities') ?? [];
   const open = [progress.reason === 'Converged' ? [] : progress, troubles, rotation].flat();
   const isNotGrown = notGrown(view).length > 0;

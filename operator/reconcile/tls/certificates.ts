@@ -1,9 +1,7 @@
-// Issues and renews the certificates of a cluster, decides whether members can start with them, and
-// computes their condition.
+// Issues and renews the certificates of a cluster, and decides whether members can start with them.
 //
 // ca-rotation.ts describes how a CA is replaced.
 
-import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
@@ -17,7 +15,7 @@ import {
   secretsOf,
   tlsSecretNames,
 } from '../../api/tls.ts';
-import { compareVersions, isOurRepository } from '../../api/versions.ts';
+import { compareVersions, isOurImage } from '../../api/versions.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type {
   CertificateCopy,
@@ -26,15 +24,14 @@ import type {
   PresentSecret,
 } from '../../model/secrets.ts';
 import { buildCertificates, buildCopies, memberWildcard } from '../../specs/certificates.ts';
-import { wantedAuthorities } from '../view/authorities.ts';
+import { leafOf, wantedAuthorities } from '../view/authorities.ts';
 import { RENEWED_AT_FRACTION } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { hasLost, isBeforeJoin, type Rotation, rotationOf, STARTING_OVER } from './ca-rotation.ts';
 import { isForeignRequest, problemWithRequest } from './cert-manager.ts';
-import { whyStillOpen } from './encryption.ts';
 
-interface Trouble {
+export interface Trouble {
   readonly reason: ConditionReason;
   readonly message: string;
 }
@@ -74,7 +71,7 @@ function templatesOf({ context }: ClusterView): readonly Template[] {
 /** What is written, and why. */
 type Change = { readonly why: string } & Pick<
   Action & { readonly kind: 'issueCertificate' },
-  'isTrustOnly' | 'others'
+  'isTrustOnly' | 'others' | 'alsoTrusts'
 >;
 
 interface Kept {
@@ -119,6 +116,9 @@ function changeOf(
     if (rotation?.since === STARTING_OVER && stored !== STARTING_OVER) return undefined;
     return { why: 'trusts a new CA', isTrustOnly: true };
   }
+  const alsoTrusts = untrustedMembers(view, template, seen);
+  if (alsoTrusts !== undefined)
+    return { why: "trusts the members' CA", isTrustOnly: true, alsoTrusts };
   if (rotation?.isAborted === true && rotation.phase === 'Retire' && hasLost(seen)) {
     return { why: 'trusts the former CA again', isTrustOnly: true, others: 'restored' };
   }
@@ -127,6 +127,22 @@ function changeOf(
   const isSpare = seen.trusted.some((print) => !wanted.includes(print));
   if (rotation?.phase !== 'Retire' || rotation.isAborted || !isSpare) return undefined;
   return { why: 'trusts only the new CA', isTrustOnly: true, others: 'dropped' };
+}
+
+/**
+ * The members' Secret, if that of clients does not trust its certificate. After a change from
+ * secretRef to another source, the two come from different CAs until the rotation has ended.
+ */
+function untrustedMembers(
+  view: ClusterView,
+  { metadata }: Template,
+  { trusted }: PresentSecret,
+): string | undefined {
+  const { server, client } = tlsSecretNames(view.context.name);
+  const leaf = metadata.name === client ? leafOf(view, server) : undefined;
+  const { signer = '', notAfterMs = 0 } = leaf?.certificate ?? {};
+  const isLacking = leaf?.trusted.includes(signer) === true && !trusted.includes(signer);
+  return isLacking && notAfterMs > view.nowMs ? server : undefined;
 }
 
 /** A Secret of another owner is never copied or used for signing. */
@@ -213,41 +229,25 @@ export function isDue({ certificate }: Pick<PresentSecret, 'certificate'>, nowMs
 
 /**
  * Blocks all work that stops or adds a member while new Pods would fail to start or be unreachable
- * for lack of certificates.
+ * for lack of certificates. A port that is yet to change to TLS needs none for that.
  */
-export function awaitCertificates(view: ClusterView): Step | undefined {
-  const templates = templatesOf(view);
+export function awaitCertificates(
+  view: ClusterView,
+  ports: readonly Surface[] = [...view.context.encrypted, ...view.context.opened],
+): Step | undefined {
+  const templates = templatesOf(view).filter((each) => ports.includes(surfaceOf(view, each)));
   const isHeld = templates.some(({ metadata }) => problemWithIssued(view, metadata.name));
   // A problem with a source Secret explains why its copy is missing.
-  const trouble = isHeld ? problemOf(view) : problemWithList(view);
+  const trouble = isHeld ? problemWithCertificates(view) : problemWithList(view);
   if (trouble === undefined) return undefined;
   const isMoving = trouble.reason === 'CertificatesPending';
   return { actions: [], ...trouble, isMoving };
 }
 
-/** Undefined for a cluster that has no certificates. */
-export function securedCondition(view: ClusterView): ConditionDraft | undefined {
-  const secrets = secretsOf(view.cluster);
-  if (secrets.length === 0) return undefined;
-  const trouble = problemOf(view);
-  if (trouble !== undefined) return { type: 'Secured', status: 'False', ...trouble };
-  const { encrypted, opened } = view.context;
-  if (opened.length > 0) {
-    const message =
-      whyStillOpen(view) ?? `members accept TLS and plain text for ${opened.join(' and ')} traffic`;
-    return { type: 'Secured', status: 'False', reason: 'PlainTextAccepted', message };
-  }
-  if (encrypted.length === 0) return undefined;
-  const message = `${encrypted.join(' and ')} traffic is encrypted`;
-  return { type: 'Secured', status: 'True', reason: 'CertificatesValid', message };
-}
-
-/** The tag or digest at the end of an image. */
-const TAG = /[:@][^/]*$/;
 const UNREAD: ObservedSecret = { kind: 'unknown', message: 'not read yet' };
 
 /** The first problem with the Secrets that members and the operator need. */
-function problemOf(view: ClusterView): Trouble | undefined {
+export function problemWithCertificates(view: ClusterView): Trouble | undefined {
   const made = new Set(templatesOf(view).map(({ metadata }) => metadata.name));
   for (const name of secretsOf(view.cluster)) {
     const trouble = made.has(name)
@@ -302,8 +302,7 @@ function problemWithList({ cluster, observed, context }: ClusterView): Trouble |
     return seen?.kind === 'present' && seen.pemLists?.includes(key);
   });
   if (list === undefined || compareVersions(context.targetVersion, '3.6.0') < 0) return undefined;
-  const repositories = observed.pods.map(({ spec }) => spec.containers[0]?.image?.split(TAG)[0]);
-  if (!repositories.some((each) => isOurRepository(each ?? ''))) return undefined;
+  if (!observed.pods.some(({ spec }) => isOurImage(spec.containers[0].image))) return undefined;
   const message = `Secret ${list.name}: ${list.key} is PEM, and Go etcd reads only DER; convert it with openssl crl -outform DER`;
   return { reason: 'SecretInvalid', message };
 }

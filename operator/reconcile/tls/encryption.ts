@@ -6,13 +6,17 @@
 //
 // The old scheme is disabled when no client has used it for spec.tls.client.reloadWithin. If the
 // spec is reverted meanwhile, the change is reversed from its current step.
+import type { Pod } from '../../api/kube-objects.ts';
+import { ANNOTATION_IMAGE } from '../../api/labels.ts';
 import { peerUrl } from '../../api/names.ts';
 import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { isChangingEncryption, SURFACES, wantedEncryption } from '../../api/tls.ts';
+import { isOurImage } from '../../api/versions.ts';
 import { normal } from '../../model/action.ts';
 import { hasOldConfig } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+import { awaitCertificates } from './certificates.ts';
 
 export function changeEncryption(view: ClusterView): Step | undefined {
   const { cluster, context, nowMs, members } = view;
@@ -23,8 +27,8 @@ export function changeEncryption(view: ClusterView): Step | undefined {
   const changing = SURFACES.filter((port) => wanted.includes(port) !== encrypted.includes(port));
   const since = formatTime(nowMs);
   if (changing.some((port) => !opened.includes(port))) {
-    const refusal = changing.includes('peer') ? whyNotBoth(view) : undefined;
-    if (refusal !== undefined) return wait(refusal, false);
+    // Other work goes on meanwhile, and may be the remedy. `reportEncryption` names the obstacle.
+    if (reportEncryption(view) !== undefined) return undefined;
     const ports = SURFACES.filter((port) => opened.includes(port) || changing.includes(port));
     const message = `members will accept TLS and plain text for ${ports.join(' and ')} traffic`;
     return { ...wait(message), encryption: { encrypted, opened: { ports, since } } };
@@ -46,6 +50,18 @@ export function changeEncryption(view: ClusterView): Step | undefined {
   // Other work does not wait for clients to switch.
   if (whyStillOpen(view) !== undefined) return undefined;
   return { ...wait('members will accept only the new URL scheme'), encryption: { encrypted } };
+}
+
+/** Reports what keeps a change from starting. */
+export function reportEncryption(view: ClusterView): Step | undefined {
+  const { cluster, context, list } = view;
+  if (list === undefined) return undefined;
+  const isChanging =
+    wantedEncryption(cluster.spec).includes('peer') !== context.encrypted.includes('peer');
+  const refusal = isChanging && !context.opened.includes('peer') ? whyNotBoth(view) : undefined;
+  return (
+    awaitCertificates(view, SURFACES) ?? (refusal === undefined ? refusal : wait(refusal, false))
+  );
 }
 
 /** Why the client port must still accept both schemes; undefined if it need not. */
@@ -94,6 +110,7 @@ function movePeer(
 
 /** etcd's own image serves either TLS or plain text on a peer port, never both. */
 function whyNotBoth({ members, observed }: ClusterView): string | undefined {
+  if (observed.pods.every(runsOurImage)) return undefined;
   const others = members.filter(({ name }) => observed.loaded?.get(name)?.lastCalls.length === 0);
   const [first] = others;
   if (first !== undefined) {
@@ -101,6 +118,10 @@ function whyNotBoth({ members, observed }: ClusterView): string | undefined {
   }
   const isKnown = members.every(({ name }) => observed.loaded?.has(name) === true);
   return isKnown ? undefined : 'waiting for the metrics of all members';
+}
+
+export function runsOurImage({ metadata }: Pod): boolean {
+  return isOurImage(metadata.annotations?.[ANNOTATION_IMAGE] ?? '');
 }
 
 function wait(message: string, isMoving = true): Step {

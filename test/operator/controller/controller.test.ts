@@ -291,7 +291,7 @@ it('keeps connections to the present members only, and to none of a deleted clus
   bench.world.api.editSpec((spec) => ({ ...spec, replicas: 1 }));
   await bench.pass(90);
   const [name] = bench.world.api.members.keys();
-  expect(bench.connected).toEqual([`http://${name}.main-peers.db.svc:2379`]);
+  expect(bench.connected).toEqual([`https://${name}.main-peers.db.svc:2379`]);
   bench.world.api.cluster = undefined;
   await bench.pass(15);
   expect(bench.connected).toBeUndefined();
@@ -342,7 +342,7 @@ it('cancels its questions when it is stopped', async () => {
 
 it('gives an act its time when it is stopped, and cancels it then', async () => {
   const bench = new Bench(1);
-  bench.endless.add('createMember');
+  bench.endless.add('addFinalizer');
   bench.controller.enqueue(KEY);
   await bench.pass(3);
   let isStopped = false;
@@ -354,7 +354,7 @@ it('gives an act its time when it is stopped, and cancels it then', async () => 
   await bench.pass(5);
   await stopping;
   expect(bench.results.at(-1)).toMatchObject({ kind: 'stopped' });
-  expect(bench.world.api.members.size).toBe(0);
+  expect(bench.world.api.cluster.metadata.finalizers).toBeUndefined();
 });
 
 it.each([

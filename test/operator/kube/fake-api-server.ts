@@ -1,6 +1,7 @@
 // The piece of the Kubernetes API that operator/kube speaks, over real HTTP: objects with UIDs
 // and versions, lists, watches, refusals; and what goes wrong when a test says so.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { mergePatch } from '../../support/merge-patch.ts';
 
 type Json = Record<string, unknown>;
 interface StoredMeta extends Json {
@@ -171,7 +172,7 @@ export class FakeApiServer {
     } else if (method === 'DELETE') {
       this.#delete(key, current, response);
     } else {
-      const merged = method === 'PUT' ? body : asJson(merge(current, body));
+      const merged = method === 'PUT' ? body : asJson(mergePatch(current, body));
       const metadata = { ...asJson(merged['metadata']), name: current.metadata.name };
       send(response, 200, this.put(key.replace(/\/[^/]+$/, ''), { ...merged, metadata }));
     }
@@ -248,16 +249,6 @@ function isCurrent(body: Json, current: StoredObject): boolean {
   const wanted = asJson(body['preconditions'] ?? body['metadata']);
   const { uid = current.metadata.uid, resourceVersion = current.metadata.resourceVersion } = wanted;
   return uid === current.metadata.uid && resourceVersion === current.metadata.resourceVersion;
-}
-
-function merge(target: unknown, patch: unknown): unknown {
-  if (typeof patch !== 'object' || patch === null || Array.isArray(patch)) return patch;
-  const result: Json = { ...asJson(target) };
-  for (const [key, value] of Object.entries(patch)) {
-    if (value === null) delete result[key];
-    else result[key] = merge(result[key], value);
-  }
-  return result;
 }
 
 function asJson(value: unknown): Json {

@@ -6,6 +6,7 @@ import { Prng } from '../../../lib/base/prng.ts';
 import { findCondition } from '../../../operator/api/conditions.ts';
 import { LABEL_CLUSTER_UID, LABEL_RELEASED } from '../../../operator/api/labels.ts';
 import { plan } from '../../../operator/reconcile/plan.ts';
+import { PLAIN_TEXT } from '../../operator-sim/closed.ts';
 import { reconcile, settle } from '../../operator-sim/history.ts';
 import { World } from '../../operator-sim/world.ts';
 
@@ -19,7 +20,7 @@ function settled() {
 
 /** A cluster that has just got its finalizer. */
 function fresh(spec = {}) {
-  const world = new World({ replicas: 1, ...spec }, new Prng(1));
+  const world = new World({ replicas: 1, ...PLAIN_TEXT, ...spec }, new Prng(1));
   reconcile(world, [], { interference: { failureChance: 0 }, ageRounds: 0 });
   return world;
 }

@@ -220,9 +220,9 @@ export class Interpreter {
   #status(): Words {
     const { cluster } = this.#world.api;
     if (cluster === undefined) return ['the cluster is gone', ...this.#leftovers()];
-    const conditions = (cluster.status?.conditions ?? []).map(
-      ({ type, status, reason, message }) => `${type} ${status} ${reason}: ${message}`,
-    );
+    const conditions = (cluster.status?.conditions ?? [])
+      .filter(({ reason }) => reason !== 'PortOpen')
+      .map(({ type, status, reason, message }) => `${type} ${status} ${reason}: ${message}`);
     const members = (cluster.status?.members ?? []).map((member) =>
       [member.name, member.role, member.phase, member.healthy ? 'healthy' : 'not healthy'].join(
         ' ',
@@ -380,7 +380,12 @@ export class Interpreter {
   }
 }
 
-const BASE: EtcdClusterSpec = { version: '3.7.0', replacement: { unhealthyAfter: '2m' } };
+/** In plain text, so that certificates do not lengthen every trace. */
+const BASE: EtcdClusterSpec = {
+  version: '3.7.0',
+  replacement: { unhealthyAfter: '2m' },
+  tls: { default: 'PlainText' },
+};
 
 function newWorld(words: Words): World {
   const world = new World(edited(BASE, words), new Prng(1));

@@ -5030,9 +5030,18 @@ spec:
                 tls:
                   type: object
                   description: >-
-                    Encryption. Each port has one source of certificates; without any it uses plain
-                    text.
+                    Encryption. In a new cluster, the operator sets auto for a port without a
+                    section. Removing a section changes nothing: the operator writes it again.
                   properties:
+                    default:
+                      type: string
+                      description: >-
+                        What a port without a section gets (default: Auto). The operator sets
+                        PlainText for a cluster that already runs in plain text. It never turns TLS
+                        off.
+                      enum:
+                        - Auto
+                        - PlainText
                     client:
                       type: object
                       description: The port for clients.
@@ -5040,15 +5049,14 @@ spec:
                         enabled:
                           type: boolean
                           description: >-
-                            Whether the port uses TLS. A running cluster is changed without a failed
-                            call. To go back to plain text, set this to false; remove the rest once
-                            status.encrypted does not have the port.
-                          default: true
+                            Whether the port uses TLS (default: true). A running cluster is changed
+                            without a failed call.
                         auto:
                           type: boolean
                           description: >-
                             The operator creates a certificate authority and certificates, and
-                            renews them.
+                            renews them. The operator sets this field if the port has no other
+                            source, and removes it if it has one.
                         secretRef:
                           type: object
                           description: >-
@@ -5113,8 +5121,7 @@ spec:
                             - issuerRef
                         clientCertAuth:
                           type: boolean
-                          description: Whether clients need a certificate from the same CA.
-                          default: true
+                          description: 'Whether clients need a certificate from the same CA (default: true).'
                         ignoreCommonName:
                           type: boolean
                           description: >-
@@ -5124,12 +5131,12 @@ spec:
                         reloadWithin:
                           type: string
                           description: >-
-                            Time that clients may take to reload renewed files. A CA rotation waits
-                            this long before the new CA signs, and again before the old CA is
-                            removed. With 0s it also ignores clients that are still connected.
+                            Time that clients may take to reload renewed files (default: 5m). A CA
+                            rotation waits this long before the new CA signs, and again before the
+                            old CA is removed. With 0s it also ignores clients that are still
+                            connected.
                           pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                           maxLength: 16
-                          default: 5m
                         names:
                           type: array
                           description: >-
@@ -5149,15 +5156,14 @@ spec:
                         enabled:
                           type: boolean
                           description: >-
-                            Whether the port uses TLS. A running cluster is changed without a failed
-                            call. To go back to plain text, set this to false; remove the rest once
-                            status.encrypted does not have the port.
-                          default: true
+                            Whether the port uses TLS (default: true). A running cluster is changed
+                            without a failed call.
                         auto:
                           type: boolean
                           description: >-
                             The operator creates a certificate authority and certificates, and
-                            renews them.
+                            renews them. The operator sets this field if the port has no other
+                            source, and removes it if it has one.
                         secretRef:
                           type: object
                           description: >-
@@ -7899,19 +7905,24 @@ spec:
                     service.ipFamilies has two different families only with ipFamilyPolicy
                     PreferDualStack or RequireDualStack
                 - rule: >-
-                    !has(self.tls) || !has(self.tls.client) || (has(self.tls.client.auto) &&
-                    self.tls.client.auto ? 1 : 0) + (has(self.tls.client.secretRef) ? 1 : 0) +
-                    (has(self.tls.client.certManager) ? 1 : 0) == 1
-                  message: 'tls.client has one source of certificates: auto: true, secretRef or certManager'
+                    !has(self.tls) || !has(self.tls.client) || (has(self.tls.client.secretRef) ?
+                    !has(self.tls.client.certManager) : has(self.tls.client.certManager) ||
+                    !has(self.tls.client.auto) || self.tls.client.auto)
+                  message: >-
+                    tls.client has one source of certificates: auto: true, secretRef or certManager.
+                    For plain text, set enabled: false
                 - rule: >-
-                    !has(self.tls) || !has(self.tls.peer) || (has(self.tls.peer.auto) &&
-                    self.tls.peer.auto ? 1 : 0) + (has(self.tls.peer.secretRef) ? 1 : 0) +
-                    (has(self.tls.peer.certManager) ? 1 : 0) == 1
-                  message: 'tls.peer has one source of certificates: auto: true, secretRef or certManager'
+                    !has(self.tls) || !has(self.tls.peer) || (has(self.tls.peer.secretRef) ?
+                    !has(self.tls.peer.certManager) : has(self.tls.peer.certManager) ||
+                    !has(self.tls.peer.auto) || self.tls.peer.auto)
+                  message: >-
+                    tls.peer has one source of certificates: auto: true, secretRef or certManager.
+                    For plain text, set enabled: false
                 - rule: >-
                     !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled ||
-                    has(self.auth.rootSecretRef) || (has(self.tls) && has(self.tls.client) &&
-                    (!has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth))
+                    has(self.auth.rootSecretRef) || !has(self.tls) || (has(self.tls.client) ?
+                    !has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth :
+                    !has(self.tls.default) || self.tls.default == "Auto")
                   message: >-
                     auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth:
                     otherwise root cannot authenticate
@@ -9056,20 +9067,6 @@ spec:
               message: >-
                 the name has at most 50 characters and starts with a letter: names of Services are
                 derived from it
-            - rule: >-
-                !has(self.status) || ((!has(self.status.encrypted) || !('client' in
-                self.status.encrypted)) && (!has(self.status.opened) || !('client' in
-                self.status.opened.ports))) || (has(self.spec.tls) && has(self.spec.tls.client))
-              message: >-
-                tls.client is in use: set tls.client.enabled to false, and remove it once
-                status.encrypted does not have it
-            - rule: >-
-                !has(self.status) || ((!has(self.status.encrypted) || !('peer' in
-                self.status.encrypted)) && (!has(self.status.opened) || !('peer' in
-                self.status.opened.ports))) || (has(self.spec.tls) && has(self.spec.tls.peer))
-              message: >-
-                tls.peer is in use: set tls.peer.enabled to false, and remove it once
-                status.encrypted does not have it
             - rule: >-
                 (has(self.spec.bootstrap) && has(self.spec.bootstrap.takeover)) ==
                 (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.takeover)) ||
