@@ -310,7 +310,7 @@ const encryptedAdoption: Scenario = {
       await stage.create({ replicas: 3, tls: { client: { auto: true }, peer: { auto: true } } });
       await callWith(stage, 'main-client-tls');
       const took = await stage.within(200_000, 'both ports have only TLS', () => {
-        const { encrypted = [], opened } = stage.observer.now.status ?? {};
+        const { encrypted = [], opened } = stage.cluster().status ?? {};
         return encrypted.length === 2 && opened === undefined;
       });
       times.push(`${step}: ${(took + (await stage.ready(3, 150_000))).toFixed(1)} s`);
