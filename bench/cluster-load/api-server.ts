@@ -23,6 +23,7 @@ import { call } from '../load/call.ts';
 import { Path } from '../load/task.ts';
 import type { CacheWatch } from './cache-watch.ts';
 import type { MemberLink } from './member-link.ts';
+import type { PhaseMeter } from './phase-meter.ts';
 import type { Resource } from './resource.ts';
 
 /** The page with which an API server fills its cache. */
@@ -32,9 +33,11 @@ const EVENT_TTL_SECONDS = 3600;
 export class ApiServer {
   readonly link: MemberLink;
   readonly watches: CacheWatch[] = [];
+  readonly #meter: PhaseMeter;
 
-  constructor(link: MemberLink) {
+  constructor(link: MemberLink, meter: PhaseMeter) {
     this.link = link;
+    this.#meter = meter;
   }
 
   /** A conditional update, which is repeated after a conflict. */
@@ -62,6 +65,7 @@ export class ApiServer {
       );
       const seen = succeeded ? header?.revision : responses[0]?.responseRange?.kvs[0]?.modRevision;
       revisions[number] = Math.max(at(revisions, number), seen ?? 0);
+      if (succeeded) this.#meter.noteAnswer(seen ?? 0);
       isDone = succeeded;
     }
   }

@@ -102,7 +102,7 @@ export class CacheWatch {
         check.fault ??= `revision ${kv.modRevision} has a damaged value`;
       }
       check.takeEvent(numberOf(kv.key), kv, event.prevKv);
-      this.#meter.complete('events', dueMsOf(kv.value));
+      this.#meter.completeEvent(kv.modRevision, dueMsOf(kv.value));
     }
     for (const [waiter, revision] of this.#waiting) if (revision <= check.revision) waiter(true);
   }

@@ -52,7 +52,7 @@ export class ControlPlane {
     this.nodes = new Resource('minions', nodeCount, 20_000);
     this.servers = Array.from(
       { length: API_SERVERS },
-      (_, position) => new ApiServer(new MemberLink(members, position)),
+      (_, position) => new ApiServer(new MemberLink(members, position), this.meter),
     );
   }
 
@@ -72,13 +72,13 @@ export class ControlPlane {
     }
   }
 
-  /** No write may be in flight. */
-  async watch(): Promise<void> {
+  /** No write may be in flight. Each API server watches its own member, or all watch `member`. */
+  async watch(member?: number): Promise<void> {
     const revision = await this.serverOf(0).revision();
     const quiet = Array.from({ length: QUIET_WATCHES }, (_, i) => new Resource(`quiet-${i}`, 0, 0));
     for (const [position, { watches }] of this.servers.entries()) {
       for (const resource of [this.pods, this.leases, this.nodes, ...quiet]) {
-        const link = new MemberLink(this.#members, position);
+        const link = new MemberLink(this.#members, member ?? position);
         const watch = new CacheWatch(resource, link, this.meter, revision);
         watches.push(watch);
         await watch.start();

@@ -1,6 +1,7 @@
 // The rows of the experiments under the load of a Kubernetes cluster.
 
 import type { Experiment } from '../runner/experiments.ts';
+import { type BusyCluster, runBusyWriters } from './busy-writers.ts';
 import type { ClusterSize } from './control-plane.ts';
 import { runOverload } from './overload.ts';
 import { runLongPeak, runPhases, runShortOfProcessor } from './replay.ts';
@@ -36,6 +37,18 @@ function overload(limitMib?: number): Experiment {
   };
 }
 
+function busyWriters(row: string, about: string, cluster: Omit<BusyCluster, 'nodes'>): Experiment {
+  return {
+    row,
+    section: 'Writers that saturate a watched cluster',
+    about: `15,000 Pods, ${about}, phases of SIZE s`,
+    size: 12,
+    isPublishedWhole: true,
+    run: (binary, emit, seconds) =>
+      runBusyWriters(binary, emit, { nodes: 500, ...cluster }, seconds),
+  };
+}
+
 export const CLUSTER_LOAD_EXPERIMENTS: readonly Experiment[] = [
   phases({ nodes: 100, members: 3 }, '100 nodes, three members'),
   phases({ nodes: 1000, members: 3 }, '1,000 nodes, three members'),
@@ -61,6 +74,12 @@ export const CLUSTER_LOAD_EXPERIMENTS: readonly Experiment[] = [
     run: (binary, emit, percent) =>
       runShortOfProcessor(binary, emit, { nodes: 3000, members: 1 }, percent),
   },
+  busyWriters('busy-writers-1', 'one member', { members: 1 }),
+  busyWriters('busy-writers-3', 'three members', { members: 3 }),
+  busyWriters('busy-follower', 'three members, all watchers on a follower without writers', {
+    members: 3,
+    hasWatchedFollower: true,
+  }),
   overload(256),
   overload(512),
   overload(),

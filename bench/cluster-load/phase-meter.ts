@@ -3,8 +3,11 @@
 
 import { LatencyHistogram } from '../load/latency-histogram.ts';
 
-/** `lists` are consistent lists, which wait until a watch has reached the store's revision. */
-export type Operation = 'writes' | 'reads' | 'events' | 'lists';
+/**
+ * `lists` are consistent lists, which wait until a watch has reached the store's revision. `events`
+ * count from the start of their write, and `lags` from its answer.
+ */
+export type Operation = 'writes' | 'reads' | 'events' | 'lags' | 'lists';
 
 export class Phase {
   readonly name: string;
@@ -13,6 +16,7 @@ export class Phase {
     writes: new LatencyHistogram(),
     reads: new LatencyHistogram(),
     events: new LatencyHistogram(),
+    lags: new LatencyHistogram(),
     lists: new LatencyHistogram(),
   };
   failedCalls = 0;
@@ -32,6 +36,8 @@ export class PhaseMeter {
   /** Takes the operations from before the first phase. */
   readonly #setUp: Phase = new Phase('set-up');
   readonly #phases: Phase[] = [];
+  /** By revision; 0 while its write has no answer. */
+  #answersMs: Float64Array = new Float64Array(0);
 
   begin(name: string): Phase {
     const phase = new Phase(name);
@@ -45,5 +51,21 @@ export class PhaseMeter {
 
   complete(operation: Operation, dueMs: number): void {
     this.phaseAt(dueMs).latencies[operation].add(1000 * (performance.now() - dueMs));
+  }
+
+  noteAnswer(revision: number): void {
+    if (revision >= this.#answersMs.length) {
+      const longer = new Float64Array(2 * revision + 1);
+      longer.set(this.#answersMs);
+      this.#answersMs = longer;
+    }
+    this.#answersMs[revision] = performance.now();
+  }
+
+  completeEvent(revision: number, dueMs: number): void {
+    const nowMs = performance.now();
+    const { events, lags } = this.phaseAt(dueMs).latencies;
+    events.add(1000 * (nowMs - dueMs));
+    lags.add(1000 * (nowMs - (this.#answersMs[revision] || nowMs)));
   }
 }

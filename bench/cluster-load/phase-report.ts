@@ -58,6 +58,8 @@ function figuresOf(measured: Measured): Record<string, number | undefined> {
     'p99 of writes, ms': phase.percentileMs('writes', 0.99),
     'p99 of reads, ms': phase.percentileMs('reads', 0.99),
     'p99 of events, ms': phase.percentileMs('events', 0.99),
+    'p99 of events after the answer, ms': phase.percentileMs('lags', 0.99),
+    'latest event after the answer, ms': phase.percentileMs('lags', 1),
     'p99 of consistent lists, ms': phase.percentileMs('lists', 0.99),
     'consistent lists given up': phase.failedLists,
     'watches that were resumed': phase.endedWatches,

@@ -1,6 +1,7 @@
 // The performance targets, absolute or relative to etcd. A run reports the targets of the rows it
 // measured.
 
+import { WRITER_COUNTS } from '../cluster-load/busy-writers.ts';
 import { BULK_TASKS } from './bulk-tasks.ts';
 import { REQUEST_LOADS } from './requests.ts';
 import type { Samples } from './samples.ts';
@@ -97,6 +98,29 @@ function unharmed(row: string, phase: string): Target[] {
   );
 }
 
+function withCurrentEvents(row: string, phase: string): Target {
+  const figure = `${phase}: latest event after the answer, ms`;
+  return worst(`${row}, ${phase}: latest event`, row, figure, 3000, 'ms');
+}
+
+function busyWriters(row: string, rateRatio: number): Target[] {
+  return WRITER_COUNTS.map((count) => `${count} writers`).flatMap((phase) => [
+    {
+      ...rate(`${row}, ${phase}: rate`, row, rateRatio),
+      figure: `${phase}: writes with their events, /s`,
+    },
+    atMost(
+      `${row}, ${phase}: p99 of events`,
+      row,
+      `${phase}: p99 of events after the answer, ms`,
+      500,
+      'ms',
+    ),
+    withCurrentEvents(row, phase),
+    worst(`${row}, ${phase}: failed calls`, row, `${phase}: failed calls`, 0, ''),
+  ]);
+}
+
 function underClusterLoad(): Target[] {
   const [cpu, memory] = ['peak: processor time, ms/s', 'peak: anonymous memory, MB'];
   const ratio = 'p99 of writes during a compaction, times that before';
@@ -115,8 +139,11 @@ function underClusterLoad(): Target[] {
     worst(ratio, 'long-peak', ratio, 2, ''),
     ...['overload-256', 'overload-512', 'overload'].flatMap((row) => [
       atLeast(`${row}: rate of calls`, row, rateKept, 80, '%'),
+      withCurrentEvents(row, 'overload'),
       ...unharmed(row, '10 s afterwards'),
     ]),
+    ...busyWriters('busy-writers-1', 2),
+    ...busyWriters('busy-writers-3', 1.5),
   ];
 }
 

@@ -5,19 +5,37 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { runBusyWriters } from '../../bench/cluster-load/busy-writers.ts';
 import { runPhases } from '../../bench/cluster-load/replay.ts';
 import { SERVER_MAIN } from '../support/server-process.ts';
 
-it('misses no event, and fails no call while all members run', { timeout: 240_000 }, async () => {
+function createLauncher() {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-cluster-load-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const launcher = join(folder, 'etcd');
   writeFileSync(launcher, `#!/bin/sh\nexec '${process.execPath}' '${SERVER_MAIN}' "$@"\n`, {
     mode: 0o755,
   });
+  return launcher;
+}
+
+it('refuses none of 1,000 writers, and misses none of their events', {
+  timeout: 120_000,
+}, async () => {
+  const figures = new Map();
+  const emit = (name, value) => figures.set(name, value);
+  await runBusyWriters(createLauncher(), emit, { nodes: 100, members: 1 }, 2);
+  for (const phase of ['200 writers', '1000 writers']) {
+    expect(figures.get(`${phase}: failed calls`), phase).toBe(0);
+    expect(figures.get(`${phase}: watches that were resumed`), phase).toBe(0);
+    expect(figures.get(`${phase}: writes with their events, /s`), phase).toBeGreaterThan(0);
+  }
+});
+
+it('misses no event, and fails no call while all members run', { timeout: 240_000 }, async () => {
   const figures = new Map();
   await runPhases(
-    launcher,
+    createLauncher(),
     (name, value) => figures.set(name, value),
     { nodes: 200, members: 3 },
     2,
