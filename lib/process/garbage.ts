@@ -18,6 +18,10 @@ const WORKER_FRACTION = 1 / 4;
 const CHECKS_PER_ALLOWANCE = 8;
 
 let allowanceBytes = WORKER_FRACTION * Number(getEnvironmentData(SETTING) ?? Infinity);
+/** New buffers after which the young generation is collected. */
+let youngBytes = Infinity;
+/** The minimum size of buffers since the last collection. */
+let leftBufferBytes = 0;
 let notedBytes = 0;
 /** The minimum size of buffers plus heap since the last full collection. */
 let liveBytes = 0;
@@ -39,10 +43,19 @@ export function limitGarbage(garbageBytes: number, roomyBytes: number): void {
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
 }
 
+/**
+ * V8 collects the young generation when its objects fill it, however large their buffers are. The
+ * buffers then reach its limit first, which starts a full collection. For this thread only.
+ */
+export function limitYoungBuffers(sizeBytes: number): void {
+  youngBytes = sizeBytes;
+  setFlagsFromString('--expose-gc');
+}
+
 /** For code that allocates buffers, perhaps without returning to the event loop. */
 export function noteBuffers(sizeBytes: number): void {
   notedBytes += sizeBytes;
-  if (notedBytes * CHECKS_PER_ALLOWANCE >= allowanceBytes) collectIfDue();
+  if (notedBytes * CHECKS_PER_ALLOWANCE >= Math.min(allowanceBytes, youngBytes)) collectIfDue();
 }
 
 export function collectIfDue(): void {
@@ -53,9 +66,11 @@ export function collectIfDue(): void {
   // A full collection takes time in proportion to the heap.
   const dueBytes = Math.max(allowanceBytes, heapBytes / 4);
   leftBytes = Math.min(leftBytes, heldBytes);
-  if (heldBytes - leftBytes < dueBytes / 2) return;
+  leftBufferBytes = Math.min(leftBufferBytes, bufferBytes);
+  if (heldBytes - leftBytes < dueBytes / 2 && bufferBytes - leftBufferBytes < youngBytes) return;
   collect ??= runInNewContext('gc') as Collect;
   collect({ type: 'minor' });
+  leftBufferBytes = getHeapStatistics().external_memory;
   leftBytes = usedBytes();
   if (leftBytes - liveBytes < dueBytes / 2 || residentBytes() < tightBytes) return;
   collect();

@@ -20,6 +20,9 @@ export const TIMER_EARLY_MS_MAX = 2;
 /** Interval between checks for unused buffers. The network delivers up to 10 MB in this time. */
 export const GARBAGE_POLL_MS = 20;
 
+/** New buffers that cause a young collection: well below the 64 MB that cause a full one. */
+export const YOUNG_BUFFER_BYTES: number = 16 << 20;
+
 /** Below this part of the memory limit, no full collection or early trim is worth its cost. */
 export const TIGHT_MEMORY_FRACTION = 0.75;
 

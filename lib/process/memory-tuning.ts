@@ -9,13 +9,14 @@ import {
 } from '../base/memory-budget.ts';
 import { cLibrary, M_MMAP_THRESHOLD, M_TRIM_THRESHOLD } from './c-library.ts';
 import { returnFreedMemory } from './freed-memory.ts';
-import { collectIfDue, limitGarbage } from './garbage.ts';
+import { collectIfDue, limitGarbage, limitYoungBuffers } from './garbage.ts';
 import {
   GARBAGE_POLL_MS,
   KEPT_HEAP_END_BYTES,
   MEMTABLE_BLOCK_BYTES,
   RETURNED_BUFFER_BYTES_MIN,
   TIGHT_MEMORY_FRACTION,
+  YOUNG_BUFFER_BYTES,
 } from './limits.ts';
 import { whileAwake } from './scheduler.ts';
 
@@ -30,10 +31,9 @@ export function processBudget(): MemoryBudget | undefined {
 export function keepToBudget(budget: MemoryBudget): void {
   const { limitBytes, garbageBytes, flushBytes } = budget;
   kept = budget;
-  if (garbageBytes < Infinity) {
-    limitGarbage(garbageBytes, TIGHT_MEMORY_FRACTION * limitBytes);
-    whileAwake(GARBAGE_POLL_MS, collectIfDue);
-  }
+  if (garbageBytes < Infinity) limitGarbage(garbageBytes, TIGHT_MEMORY_FRACTION * limitBytes);
+  limitYoungBuffers(YOUNG_BUFFER_BYTES);
+  whileAwake(GARBAGE_POLL_MS, collectIfDue);
   if (flushBytes === FLUSH_BYTES_MAX) returnFreedMemory(limitBytes);
   const isSmall = limitBytes < 2 * MEMORY_LIMIT_BYTES_MIN;
   returnLargeBuffers(isSmall);

@@ -1,6 +1,8 @@
-// Goal: a process without a tight limit does not keep freed memtables. A failure means a member
-// that stays at the size of its largest burst of writes.
+// Goal: a process without a tight limit keeps neither freed memtables nor dead buffers. A failure
+// means a member that stays at the size of its largest burst of writes, or that needs several full
+// collections a second.
 import { expect, it } from 'vitest';
+import { YOUNG_BUFFER_BYTES } from '../../../lib/process/limits.ts';
 import { ROOT } from '../../support/paths.ts';
 import { mustRun } from '../../support/run.ts';
 
@@ -22,4 +24,25 @@ it.runIf(process.platform === 'linux')('returns freed buffers of a megabyte', as
   ];
   const printed = await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT });
   expect(Number.parseInt(printed, 10)).toBeGreaterThan(150e6);
+});
+
+it('collects dead buffers while they are young, also with much memory', async () => {
+  const script = `import { getHeapStatistics } from 'node:v8';
+    import { memoryBudgetOf } from './lib/base/memory-budget.ts';
+    import { noteBuffers } from './lib/process/garbage.ts';
+    import { keepToBudget } from './lib/process/memory-tuning.ts';
+    keepToBudget(memoryBudgetOf(2 ** 40));
+    let [least, most] = [Infinity, 0];
+    for (let i = 0; i < 5000; i++) {
+      noteBuffers(new Uint8Array(50_000).length);
+      const bytes = getHeapStatistics().external_memory;
+      [least, most] = [Math.min(least, bytes), Math.max(most, bytes)];
+    }
+    console.log(most - least);`;
+  const flags = [
+    '--no-concurrent-array-buffer-sweeping',
+    ...['--import=./test/support/ts-loader.mjs', '--input-type=module'],
+  ];
+  const printed = await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT });
+  expect(Number.parseInt(printed, 10)).toBeLessThan(1.5 * YOUNG_BUFFER_BYTES);
 });
