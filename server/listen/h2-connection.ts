@@ -18,6 +18,7 @@ import {
 } from '../http2/types.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { GrpcSession } from '../rpc/grpc/grpc-session.ts';
+import type { CallClient } from '../rpc/grpc/host.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import { H2HttpExchange } from './h2-http-exchange.ts';
 import {
@@ -47,9 +48,10 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
    * This connection in the memory pools. While `isBlocked`, the socket's buffer is above its mark,
    * and nothing is taken from the engine until it drains.
    */
-  readonly #client: { owner: undefined; isBlocked: boolean } = {
+  readonly #client: CallClient & { isBlocked: boolean } = {
     owner: undefined,
     isBlocked: false,
+    onPostponed: undefined,
   };
   #heldBack = false;
   /** The socket is left unread for a moment, because of many cancellations. */
@@ -144,6 +146,10 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   onOutput(): void {
     // A flush in progress also picks up new output.
     if (!this.#flushing) this.#context.pump.schedule(this);
+  }
+
+  onPostponed(): void {
+    this.#client.onPostponed?.();
   }
 
   flush(): void {

@@ -7,6 +7,8 @@ import { RESUMED_WRITES_MAX } from './limits.ts';
 /** A connection that can flush its pending output. */
 export interface PumpedConnection {
   flush(): void;
+  /** Its socket has drained, but it must wait for a later turn. */
+  onPostponed?(): void;
 }
 
 export class SocketPump {
@@ -36,7 +38,10 @@ export class SocketPump {
   resume(connection: PumpedConnection): void {
     if (this.#resumedCount++ === 0) setImmediate(() => this.#resumeWaiting());
     if (this.#resumedCount <= RESUMED_WRITES_MAX) connection.flush();
-    else this.#waiting.push(connection);
+    else {
+      this.#waiting.push(connection);
+      connection.onPostponed?.();
+    }
   }
 
   /** Flushes all scheduled connections. */

@@ -3,7 +3,7 @@
 // their events. Any others ride along: they advance if no record concerns them. etcd:
 // watchable_store.go syncWatchers reads from the oldest of 512 watchers to the end in one go.
 
-import { must } from '../../lib/base/assert.ts';
+import { assert, must } from '../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { isFullScan } from '../../lib/base/backend.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
@@ -20,6 +20,7 @@ import {
 } from './limits.ts';
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
 import { StreamedEvents } from './streamed-events.ts';
+import type { WatchLag } from './watch-lag.ts';
 import type { WatchEvent } from './watch-types.ts';
 import { type Watcher, WITH_PREV_KV } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
@@ -30,6 +31,7 @@ export interface CatchUpHost {
   /** Called after each slice with the events of a long revision, before they are sent together. */
   prepare: PrepareEvents | undefined;
   readonly fragmentBytes: number;
+  readonly lag: WatchLag;
 }
 
 export class WatchCatchUp {
@@ -83,6 +85,7 @@ export class WatchCatchUp {
     watcher.state = 'ready';
     watcher.readyPosition = this.#ready.length;
     this.#ready.push(watcher);
+    if (watcher.wasSynced) this.#host.lag.countReady(1);
   }
 
   remove(watcher: Watcher): void {
@@ -192,7 +195,7 @@ export class WatchCatchUp {
     this.#batch.clear();
     if (this.#deliveries > WATCH_SLICE_DELIVERIES / 2) this.#turns.noteFull(upTo + 1);
     for (const rider of riders) {
-      if (isDue(rider, upTo) && concerned?.has(rider.place) === false) rider.minRevision = upTo + 1;
+      if (isDue(rider, upTo) && concerned?.has(rider.place) === false) this.#advance(rider, upTo);
     }
   }
 
@@ -346,8 +349,14 @@ export class WatchCatchUp {
         owner.sendEvents(watcher, revision, events);
       }
     }
-    watcher.minRevision = upTo + 1;
+    this.#advance(watcher, upTo);
     if (upTo === revision && isReady(watcher)) this.#becomeSynced(watcher);
+  }
+
+  #advance(watcher: Watcher, upTo: number): void {
+    if (watcher.wasSynced && upTo < this.#source.revision)
+      this.#host.lag.noteAdvance(upTo + 1 - watcher.minRevision);
+    watcher.minRevision = upTo + 1;
   }
 
   /**
@@ -375,6 +384,8 @@ export class WatchCatchUp {
   }
 
   #leaveReady(watcher: Watcher): void {
+    assert(this.#ready[watcher.readyPosition] === watcher, 'a ready watcher is not in its place');
+    if (watcher.wasSynced) this.#host.lag.countReady(-1);
     const last = this.#ready.pop();
     if (last === undefined || last === watcher) return;
     this.#ready[watcher.readyPosition] = last;

@@ -21,6 +21,7 @@ import {
 } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
+import { WatchLag } from './watch-lag.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
 import type { WatchEvent, WatchSink } from './watch-types.ts';
 import { watchedKeyOf } from './watched-key.ts';
@@ -46,6 +47,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
   readonly memory: FairShare;
   /** Long keys also cost time: every change is compared with them. */
   readonly longKeys: FairShare = new FairShare(LONG_WATCHED_BYTES_MAX);
+  readonly lag: WatchLag = new WatchLag();
   readonly #source: WatchSource;
   readonly #synced: WatcherGroup;
   readonly #batch: EventBatch;
@@ -322,8 +324,11 @@ export class WatchHub implements StreamHost, CatchUpHost {
       const events = eventsFrom(all, watcher.minRevision);
       if (events.length > 0) {
         if (watcher.owner.isFull(events)) {
-          this.#setAside(watcher, (events[0] as WatchEvent).modRevision);
-          continue;
+          this.lag.noteFullStream();
+          if (!watcher.owner.takesBurst) {
+            this.#setAside(watcher, (events[0] as WatchEvent).modRevision);
+            continue;
+          }
         }
         stats.events += events.length;
         stats.pendingEvents += events.length;

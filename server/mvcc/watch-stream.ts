@@ -51,6 +51,8 @@ export class WatchStream implements WatcherOwner {
   /** Total bytes of watched keys and range ends, and the share of long keys in that total. */
   keyBytes = 0;
   longKeyBytes = 0;
+  /** The last events were not part of a replay of old history. */
+  isLive = false;
   readonly #host: StreamHost;
   readonly #sink: WatchSink;
   readonly #watchers: Map<bigint, Watcher> = new Map();
@@ -196,6 +198,10 @@ export class WatchStream implements WatcherOwner {
     return this.#sink.isCrowded === true;
   }
 
+  get takesBurst(): boolean {
+    return this.#sink.takesBurst === true;
+  }
+
   isFull(events?: readonly WatchEvent[]): boolean {
     return this.#sink.isFull(events);
   }
@@ -207,6 +213,7 @@ export class WatchStream implements WatcherOwner {
     events: readonly WatchEvent[],
     streamed?: StreamedEvents,
   ): void {
+    this.isLive = watcher.wasSynced;
     watcher.progressDue = false;
     watcher.startRevision = events[events.length - 1]?.modRevision ?? revision;
     this.#sink.send({

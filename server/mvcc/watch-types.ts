@@ -77,6 +77,8 @@ export interface WatchResponse {
 export interface WatchSink {
   /** True while it prefers streamed events to a copy of them all. */
   readonly isCrowded?: boolean;
+  /** True while a sink that is full still takes the events of synced watchers. */
+  readonly takesBurst?: boolean;
   /** True if too many responses are queued. `WatchStream.drained` signals the end of that. */
   isFull(events?: readonly WatchEvent[]): boolean;
   send(response: WatchResponse): void;

@@ -4,6 +4,7 @@
 //      |                                       |           ^             blocked: its stream's sink is full
 //      +--(now or later)--> synced <-----------+           |
 //                             +-----(sink is full)---------+             any --(cancel, compacted)--> gone
+//   synced --(a large transaction, or a restore)--> ready
 //
 // Invariant: every event with a revision below `minRevision` that the watcher asks for was sent to
 // its sink, and none with a higher one; therefore a watcher can leave the fast path at any time and
@@ -26,8 +27,9 @@ export const FLAG_VARIANTS = 8;
 const FRAGMENT = 8;
 const PROGRESS_NOTIFY = 16;
 const PROGRESS_DUE = 32;
+const WAS_SYNCED = 64;
 /** Above them, the position of its state in STATES. */
-const STATE_SHIFT = 6;
+const STATE_SHIFT = 7;
 
 /** Watchers of one range, of one group; see watcher-group.ts. */
 export interface WatcherPlace {
@@ -39,6 +41,7 @@ export interface WatcherOwner {
   /** The number of synced watchers, maintained by the watchers' state setter. */
   syncedCount: number;
   readonly isCrowded: boolean;
+  readonly takesBurst: boolean;
   /** True when the stream's sink takes no events now. */
   isFull(events?: readonly WatchEvent[]): boolean;
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;
@@ -92,8 +95,14 @@ export class Watcher {
 
   set state(state: WatcherState) {
     this.owner.syncedCount += Number(state === 'synced') - Number(this.state === 'synced');
+    if (state === 'synced') this.#options |= WAS_SYNCED;
     this.#options =
       (this.#options & ((1 << STATE_SHIFT) - 1)) | (STATES.indexOf(state) << STATE_SHIFT);
+  }
+
+  /** False while it replays the history that it began with. */
+  get wasSynced(): boolean {
+    return (this.#options & WAS_SYNCED) !== 0;
   }
 
   get flags(): number {

@@ -277,3 +277,21 @@ export const TRACED_WAIT_MS_MIN = 2;
 
 /** A client that leaves a faster write before its deadline has not given up on a slow member. */
 export const PROMPT_WRITE_MS_MAX = 500;
+
+/** Writes are paced for this long after watchers were last pressed: longer than most turns. */
+export const PACING_MS = 100;
+
+/** The bytes of paced writes in a turn: 3 ms of work, with the events of three API servers. */
+export const PACED_TURN_BYTES: number = 256 * 1024;
+
+/** Paced writes that may wait in each queue: a few seconds' worth. Further ones push the first on. */
+export const PACED_WRITES_MAX = 10_000;
+
+/** Paced writes in a turn, for each revision by which lagging watchers advanced in the last. */
+export const PACED_ADVANCE_FRACTION: number = 1 / 2;
+
+/** However slowly watchers advance, turns of 10 ms carry the Lease objects of 4,000 nodes. */
+export const PACED_SMALL_WRITES_MIN = 4;
+
+/** Smaller writes have a queue of their own. A Lease object of Kubernetes has less than 1 KiB. */
+export const PACED_LARGE_BYTES_MIN = 2048;

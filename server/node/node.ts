@@ -53,6 +53,7 @@ import { SnapshotInstalls } from './snapshot-installs.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { StallGuard } from './stall-guard.ts';
 import { type StoreCommitOptions, StoreCommits } from './store-commits.ts';
+import { WritePacer } from './write-pacer.ts';
 
 export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
   readonly heartbeatIntervalMs: number;
@@ -118,6 +119,7 @@ export class Node implements Proposer {
   readonly #options: NodeOptions;
   readonly #requestTimeoutMs: number;
   readonly #proposals: Proposals = new Proposals(() => this.#deps.metrics.proposalsFailed.inc());
+  readonly #pacer: WritePacer;
   readonly #foreign: ForeignProposals;
   readonly #reads: ReadIndexQueue;
   readonly #entries: EntryApplier;
@@ -153,13 +155,19 @@ export class Node implements Proposer {
       options.electionTimeoutMs / options.heartbeatIntervalMs,
     );
     const isLeaderless = (): boolean => this.contact.absence() !== undefined;
+    this.#pacer = new WritePacer({
+      ...deps,
+      bytesMax: (options.proposalBytesMax ?? Number.POSITIVE_INFINITY) / 2,
+      lag: deps.store.watchHub.lag,
+      propose: (proposal, listener) => this.#propose(proposal, listener),
+    });
     this.screen = new ProposalScreen({
       ...deps,
       applier: this.applier,
       isStopped: () => this.#isStopped,
       isLeaderless,
       readIndex: (listener) => this.readIndex(listener),
-      propose: (proposal, listener) => this.#propose(proposal, listener),
+      propose: (proposal, listener) => this.#pacer.submit(proposal, listener),
     });
     this.#answers = new SlicedReads(deps.store, deps);
     this.#entries = this.#createEntryApplier();
@@ -223,6 +231,7 @@ export class Node implements Proposer {
   }
 
   #failRequests(error: EtcdError): void {
+    this.#pacer.releaseAll();
     this.#proposals.failAll(error);
     this.#reads.failAll(error);
     this.#confChanges.failAll(error);
@@ -335,7 +344,7 @@ export class Node implements Proposer {
   }
 
   get pendingProposals(): number {
-    return this.#proposals.pendingCount;
+    return this.#proposals.pendingCount + this.#pacer.waitingCount;
   }
 
   get pendingConfChanges(): number {

@@ -173,6 +173,10 @@ class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
     return this.#call.spareBytes < Infinity;
   }
 
+  get takesBurst(): boolean {
+    return !this.#awaitsRoom && this.#held === undefined && this.#call.takesBurst;
+  }
+
   /** True if the events must wait. Each stream copies large events, so streams take turns. */
   isFull(events?: readonly WatchEvent[]): boolean {
     if (this.#isFull || this.#awaitsRoom || this.#held !== undefined) return true;
@@ -225,11 +229,13 @@ class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
     this.#isFull = true;
     // Sending may have ended the call.
     if (this.#call.finished) return;
+    if (this.#stream.isLive) this.#call.reportPostponed(this.#deps.hub.lag.notePostponed);
     this.#pendingCount += eventCount;
     this.#deps.stats.pendingEvents += eventCount;
   }
 
   #releasePending(): void {
+    if (this.#pendingCount > 0) this.#call.reportPostponed(undefined);
     this.#deps.stats.pendingEvents -= this.#pendingCount;
     this.#pendingCount = 0;
   }

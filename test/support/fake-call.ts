@@ -106,6 +106,8 @@ export class FakeUnary extends FakeCall implements UnaryCall {
 
 abstract class FakeSending extends FakeCall {
   readonly queuedBytes = 0;
+  takesBurst = false;
+  onPostponed: (() => void) | undefined = undefined;
   #room: number;
 
   constructor(path: string, options: FakeCallOptions) {
@@ -122,6 +124,14 @@ abstract class FakeSending extends FakeCall {
     this.sent.push(bytes);
     this.#room--;
     return this.#room > 0;
+  }
+
+  reportPostponed(listener: (() => void) | undefined): void {
+    this.onPostponed = listener;
+  }
+
+  addWork(): void {
+    // No test reads the time.
   }
 
   end(): void {

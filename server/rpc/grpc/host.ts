@@ -25,6 +25,8 @@ export type UploadOpener = (call: GrpcCall, refuse: () => void) => Upload;
 /** A connection's identity in the memory pools. Its owner is the first user to call on it. */
 export interface CallClient extends Client {
   owner: Owner;
+  /** Called when the socket has room, but its output must wait for a later turn. */
+  onPostponed?: (() => void) | undefined;
 }
 
 /** The part of a stream that a call uses. */

@@ -98,3 +98,12 @@ export const GATED_WRITE_BYTES_MIN = 2048;
  * steps would only cost time.
  */
 export const ONE_STEP_BYTES_MAX: number = 4 * 1024 * 1024;
+
+/**
+ * A full stream still queues a burst of this size: the events of a few slices of applying. Reading
+ * them from the store again would cost several times as much as sending them.
+ */
+export const BURST_BYTES_MAX: number = 4 * 1024 * 1024;
+
+/** The part of the pool of responses in which bursts are queued, so that they crowd nobody out. */
+export const BURST_FRACTION: number = 1 / 4;

@@ -19,6 +19,8 @@ import { NOT_IN_WHEEL, type TimedCall } from './deadline-wheel.ts';
 import { isRefusal, openMessage } from './decompress.ts';
 import type { CallHost, CallStream, SessionServer } from './host.ts';
 import {
+  BURST_BYTES_MAX,
+  BURST_FRACTION,
   MESSAGE_PREFIX_BYTES,
   PIECED_RESPONSE_BYTES_MIN,
   SENT_MESSAGE_BYTES_MAX,
@@ -380,6 +382,16 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Bytes the peer has not taken yet. */
   get queuedBytes(): number {
     return this.stream.queuedBytes;
+  }
+
+  get takesBurst(): boolean {
+    const { heldBytes, limitBytes } = this.server.memory.responses;
+    const hasRoom = this.queuedBytes < BURST_BYTES_MAX && heldBytes < BURST_FRACTION * limitBytes;
+    return hasRoom && this.feed === undefined;
+  }
+
+  reportPostponed(listener: (() => void) | undefined): void {
+    this.host.client.onPostponed = listener;
   }
 
   /** Streams only: encodes and sends a message. */

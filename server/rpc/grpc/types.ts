@@ -212,6 +212,10 @@ export interface CancelListener {
 export interface SendingCall extends GrpcCall {
   /** Bytes queued for the peer and not yet taken by its window or the socket. */
   readonly queuedBytes: number;
+  /** True while there is memory for more messages, even if `send` has returned false. */
+  readonly takesBurst: boolean;
+  /** Sets the connection's listener for turns that have no time to write to its socket. */
+  reportPostponed(listener: (() => void) | undefined): void;
   /**
    * Queues a message. On false the caller should wait for onDrain, or else bound the queue itself.
    * A finished call drops the message and returns false.

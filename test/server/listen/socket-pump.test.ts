@@ -22,3 +22,12 @@ it('lets the loop turn between writes to a socket that always has room', async (
   expect(writeCount).toBe(RESUMED_WRITES_MAX);
   await expect.poll(() => writeCount).toBe(total);
 });
+
+it('tells the connections for which a turn has no time', async () => {
+  const pump = new SocketPump();
+  const postponed = [];
+  for (let i = 0; i < RESUMED_WRITES_MAX + 2; i++)
+    pump.resume({ flush: () => undefined, onPostponed: () => postponed.push(i) });
+  await nextTurn();
+  expect(postponed).toEqual([RESUMED_WRITES_MAX, RESUMED_WRITES_MAX + 1]);
+});

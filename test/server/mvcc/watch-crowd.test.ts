@@ -4,7 +4,11 @@
 import { expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { Prng } from '../../../lib/base/prng.ts';
-import { WATCH_SLICE_DELIVERIES, WATCH_SLICE_WATCHERS } from '../../../server/mvcc/limits.ts';
+import {
+  WATCH_SLICE_CANDIDATES,
+  WATCH_SLICE_DELIVERIES,
+  WATCH_SLICE_WATCHERS,
+} from '../../../server/mvcc/limits.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { openStore, put } from '../../support/mvcc-harness.ts';
 import { RecordingSink, request } from './watch-harness.ts';
@@ -79,5 +83,24 @@ it('a busy crowd catches up during writes, and leaves turns to a watcher further
     store.watchHub.together(() => {
       for (let i = 0; i < 10; i++) put(store, 'a', 'x');
     });
+  }
+});
+
+it('starves no part of a list of ready watchers that is longer than a step examines', () => {
+  const store = openStore(new SimBackend());
+  for (let i = 0; i < 100; i++) put(store, 'a', 'x');
+  const crowd = store.watchHub.open({ isFull: () => false, send: () => undefined });
+  const sink = new RecordingSink();
+  const late = store.watchHub.open(sink);
+  for (let i = 0; i < 2 * WATCH_SLICE_CANDIDATES; i++) {
+    crowd.create(request('a', { startRevision: 2 }));
+    if (i === 1.5 * WATCH_SLICE_CANDIDATES) late.create(request('a', { startRevision: 2 }));
+  }
+  sink.take();
+  // The writes outrun the crowd, so none of it leaves the list.
+  for (let steps = 0; sink.sent.length === 0; steps++) {
+    expect(steps).toBeLessThan(500);
+    for (let i = 0; i < 20; i++) put(store, 'a', 'x');
+    store.watchHub.step();
   }
 });

@@ -305,7 +305,7 @@ describe('looks', () => {
   it('take several turns where there are very many keys', () => {
     keeper.promote();
     lessor.grant(1n, 10);
-    const keys = Array.from({ length: 2000 }, (_, i) =>
+    const keys = Array.from({ length: 4000 }, (_, i) =>
       utf8Bytes(`k${String(i).padStart(4, '0')}`),
     );
     for (const key of [...keys].reverse()) lessor.attach(key, 1n);

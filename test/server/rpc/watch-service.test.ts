@@ -436,3 +436,39 @@ describe('a slow client', () => {
     expect(world.store.stats.pendingEvents).toBe(0);
   });
 });
+
+describe('a stream that is full', () => {
+  it.each([
+    [true, 0],
+    [false, 1],
+  ])('with room for a burst (%s) leaves %i watchers to catch up', (takesBurst, slowCount) => {
+    const client = new Client(2);
+    client.call.takesBurst = takesBurst;
+    client.create('a');
+    for (let i = 0; i < 5; i++) put(world.store, 'a', 'x');
+    expect(world.store.watchHub.slowCount).toBe(slowCount);
+    expect(world.store.watchHub.lag.isPressed).toBe(true);
+    client.call.drain();
+    const events = client.responses().flatMap((response) => response.events);
+    expect(events.map(({ kv }) => kv.version)).toEqual([1, 2, 3, 4, 5]);
+    expect(world.store.stats.pendingEvents).toBe(0);
+  });
+
+  it.each([
+    ['current events', 0, true],
+    ['a replay', 2, false],
+  ])(
+    'of %s reports a postponed socket, until it drains: %s',
+    (_name, startRevision, isReported) => {
+      put(world.store, 'a', 'x');
+      const client = new Client(2);
+      client.create('a', { startRevision });
+      put(world.store, 'a', 'x');
+      world.time.settle();
+      client.call.onPostponed?.();
+      expect(world.store.watchHub.lag.take().isPostponed).toBe(isReported);
+      client.call.drain();
+      expect(client.call.onPostponed).toBeUndefined();
+    },
+  );
+});

@@ -140,8 +140,8 @@ describe('a request of /v2/keys', () => {
     const reader = new Reader(ask('/v2/keys/d?recursive=true&sorted=true'));
     expect(reader.hasEnded).toBe(false);
     reader.hasRoom = false;
-    time.turn();
-    expect(time.turnCount).toBe(0);
+    time.settle();
+    expect(reader.text.length).toBeLessThan(200_000);
     reader.hasRoom = true;
     reader.body.onDrain();
     time.settle();

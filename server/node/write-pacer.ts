@@ -1,0 +1,140 @@
+// Keeps watchers current on a saturated member. A turn would otherwise take in any number of writes,
+// but send only a slice of their events. So while watchers are pressed, each turn proposes only a
+// few writes, and the others wait here, before the log.
+//
+// It limits the writes of a turn, not those in flight, so a slow disk or a distant peer changes
+// nothing. And turns follow each other at once while writes wait, so a client that reads slowly
+// does not hold them up: they lose only the time that the member spends on events.
+
+import type { Clock } from '../../lib/base/clock.ts';
+import { FairQueue } from '../../lib/base/fair-queue.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { LagReport, WatchLag } from '../mvcc/watch-lag.ts';
+import {
+  PACED_ADVANCE_FRACTION,
+  PACED_LARGE_BYTES_MIN,
+  PACED_SMALL_WRITES_MIN,
+  PACED_TURN_BYTES,
+  PACED_WRITES_MAX,
+  PACING_MS,
+} from './limits.ts';
+import type { Proposal, ProposalListener } from './proposals.ts';
+
+export interface PacerDeps {
+  readonly lag: WatchLag;
+  /** The memory of each queue. Beyond it, writes are proposed at once. */
+  readonly bytesMax: number;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  /** Also gets the writes whose calls have ended meanwhile. */
+  readonly propose: (proposal: Proposal, listener: ProposalListener) => void;
+}
+
+/** Writes of similar size, and what they have used of this turn. */
+class Lane {
+  readonly countMin: number;
+  readonly waiting: FairQueue<readonly [Proposal, ProposalListener]> = new FairQueue();
+  waitingBytes = 0;
+  count = 0;
+  sizeBytes = 0;
+
+  constructor(countMin: number) {
+    this.countMin = countMin;
+  }
+}
+
+export class WritePacer {
+  readonly #deps: PacerDeps;
+  /** Apart, so that Kubernetes' Lease objects never queue behind its Pods. */
+  readonly #small: Lane = new Lane(PACED_SMALL_WRITES_MIN);
+  readonly #large: Lane = new Lane(1);
+  /** The writes that each lane may propose in this turn. */
+  #allowance: number = Number.POSITIVE_INFINITY;
+  /** When watchers were last found pressed; undefined while writes are not paced. */
+  #pressedMs: number | undefined = undefined;
+  #isTurnPlanned = false;
+
+  constructor(deps: PacerDeps) {
+    this.#deps = deps;
+  }
+
+  get waitingCount(): number {
+    return this.#small.waiting.size + this.#large.waiting.size;
+  }
+
+  submit(proposal: Proposal, listener: ProposalListener): void {
+    const isPaced = this.#pressedMs !== undefined || this.#deps.lag.isPressed;
+    if (!isPaced || !changesKeys(proposal)) {
+      this.#deps.propose(proposal, listener);
+      return;
+    }
+    const lane = proposal.data.length < PACED_LARGE_BYTES_MIN ? this.#small : this.#large;
+    lane.waiting.push(proposal.identity?.name, [proposal, listener]);
+    lane.waitingBytes += proposal.data.length;
+    this.#release(lane);
+    this.#planTurn();
+  }
+
+  /** Hands on all waiting writes, for a member that is about to fail its requests. */
+  releaseAll(): void {
+    for (const lane of [this.#small, this.#large]) while (this.#releaseNext(lane));
+  }
+
+  #planTurn(): void {
+    if (this.#isTurnPlanned) return;
+    this.#isTurnPlanned = true;
+    this.#deps.scheduler.soon(this.#onTurn);
+  }
+
+  readonly #onTurn = (): void => {
+    const { lag, clock } = this.#deps;
+    const nowMs = clock.monotonicMs();
+    if (lag.isPressed) this.#pressedMs = nowMs;
+    this.#allowance = this.#nextAllowance(lag.take());
+    for (const lane of [this.#small, this.#large]) {
+      lane.count = 0;
+      lane.sizeBytes = 0;
+      this.#release(lane);
+    }
+    this.#isTurnPlanned = false;
+    if (this.waitingCount > 0) this.#planTurn();
+    else if (nowMs - (this.#pressedMs ?? nowMs) >= PACING_MS) {
+      this.#pressedMs = undefined;
+      this.#allowance = Number.POSITIVE_INFINITY;
+    }
+  };
+
+  /** It shrinks while events wait for the member, and grows back while they wait for clients. */
+  #nextAllowance({ advance, isPostponed }: LagReport): number {
+    const used = Math.min(this.#allowance, Math.max(this.#small.count, this.#large.count));
+    const byCatchUp = advance > 0 ? PACED_ADVANCE_FRACTION * advance : 2 * this.#allowance;
+    return Math.max(1, isPostponed ? Math.min(byCatchUp, used / 2) : byCatchUp);
+  }
+
+  #release(lane: Lane): void {
+    while (this.#hasRoom(lane) && this.#releaseNext(lane));
+  }
+
+  #hasRoom({ countMin, count, sizeBytes, waiting, waitingBytes }: Lane): boolean {
+    if (waiting.size > PACED_WRITES_MAX || waitingBytes > this.#deps.bytesMax) return true;
+    return count < Math.max(countMin, this.#allowance) && sizeBytes < PACED_TURN_BYTES;
+  }
+
+  #releaseNext(lane: Lane): boolean {
+    const next = lane.waiting.shift();
+    if (next === undefined) return false;
+    const [proposal, listener] = next;
+    lane.waitingBytes -= proposal.data.length;
+    if (listener.caller?.finished !== true) {
+      lane.count++;
+      lane.sizeBytes += proposal.data.length;
+    }
+    this.#deps.propose(proposal, listener);
+    return true;
+  }
+}
+
+/** Leases, alarms, compactions and the like are never delayed. */
+function changesKeys({ command: { kind } }: Proposal): boolean {
+  return kind === 'put' || kind === 'txn' || kind === 'deleteRange';
+}
