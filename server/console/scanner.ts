@@ -1,14 +1,13 @@
 // Scans the key index for a viewer, in slices. Scans take turns, so that many of them block the
 // event loop no longer than one.
 
-import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FairShare } from '../../lib/base/fair-share.ts';
-import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { LongWork } from '../../lib/process/long-work.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Binary } from './api.ts';
 import { binaryOf, boundOf, bytesOf, withPrefix } from './intervals.ts';
-import { SCAN_SLICE_MS, SCANS_MAX } from './limits.ts';
+import { SCANS_MAX } from './limits.ts';
 import type { Viewer } from './viewer.ts';
 import { ownerOfViewer } from './viewer.ts';
 
@@ -27,31 +26,23 @@ export interface Scan {
 
 export class Scanner {
   readonly store: MvccStore;
-  readonly #clock: Clock;
-  readonly #scheduler: Scheduler;
-  #lastTurn: Promise<void> = Promise.resolve();
+  readonly #work: LongWork;
   readonly #scans: FairShare = new FairShare(SCANS_MAX);
 
-  constructor(store: MvccStore, clock: Clock, scheduler: Scheduler) {
+  constructor(store: MvccStore, work: LongWork) {
     this.store = store;
-    this.#clock = clock;
-    this.#scheduler = scheduler;
+    this.#work = work;
   }
 
   /** Rejects with compacted, futureRev or tooManyRequests, and when the viewer is gone. */
   async scan(viewer: Viewer, scan: Scan): Promise<void> {
-    const { read, signal } = viewer;
     const owner = ownerOfViewer(viewer);
     if (!this.#scans.take(owner)) throw new EtcdError('tooManyRequests');
     try {
       let from = scan.from ?? '';
-      for (const { begin, end } of withPrefix(read, scan.prefix)) {
+      for (const { begin, end } of withPrefix(viewer.read, scan.prefix)) {
         if (from < begin) from = begin;
-        while (from < end) {
-          await this.#nextTurn();
-          signal.throwIfAborted();
-          if (this.store.isReady) from = this.#slice(from, end, scan);
-        }
+        while (from < end) from = await this.#walk(viewer, scan, from, end);
       }
     } finally {
       this.#scans.release(owner);
@@ -66,27 +57,52 @@ export class Scanner {
     );
   }
 
-  #nextTurn(): Promise<void> {
-    this.#lastTurn = this.#lastTurn.then(() => new Promise((done) => this.#scheduler.soon(done)));
-    return this.#lastTurn;
-  }
-
-  /** Returns the key at which to continue. */
-  #slice(from: Binary, end: Binary, { revision = this.store.revision, visit }: Scan): Binary {
-    if (revision < this.store.compactRevision) throw new EtcdError('compacted');
-    if (revision > this.store.revision) throw new EtcdError('futureRev');
-    const { index } = this.store;
+  /** Visits the keys of one interval. Resolves with the key at which to continue. */
+  #walk(viewer: Viewer, { revision, visit }: Scan, begin: Binary, end: Binary): Promise<Binary> {
+    const { store } = this;
     const bound = boundOf(end);
-    const endMs = this.#clock.monotonicMs() + SCAN_SLICE_MS;
-    let isMore = index.walk(bytesOf(from), bound);
-    while (isMore) {
+    let from = begin;
+    /** The index's cursor is at the key before `from`. Other work moves it between slices. */
+    let isWalking = false;
+    const visitNext = (): boolean => {
+      if (!isWalking) {
+        viewer.signal.throwIfAborted();
+        if (!store.isReady) return false;
+        checkRevision(store, revision);
+      }
+      const { index } = store;
+      if (!(isWalking ? index.walkNext() : index.walk(bytesOf(from), bound))) {
+        from = end;
+        return false;
+      }
       const row = index.walkId();
       const key = binaryOf(index.keyView(row));
       const next = visit(key, row);
-      if (next !== undefined && next >= end) return next;
-      if (this.#clock.monotonicMs() >= endMs) return next ?? `${key}\0`;
-      isMore = next === undefined ? index.walkNext() : index.walk(bytesOf(next), bound);
-    }
-    return end;
+      isWalking = next === undefined;
+      from = next ?? `${key}\0`;
+      return next === undefined || next < end;
+    };
+    return new Promise((resolve, reject) => {
+      this.#work.runLater({
+        owner: ownerOfViewer(viewer),
+        step: () => {
+          try {
+            return visitNext();
+          } catch (error) {
+            reject(error);
+            return false;
+          }
+        },
+        afterSlice: (hasMore) => {
+          isWalking = false;
+          if (!hasMore) resolve(from);
+        },
+      });
+    });
   }
+}
+
+function checkRevision(store: MvccStore, revision: number = store.revision): void {
+  if (revision < store.compactRevision) throw new EtcdError('compacted');
+  if (revision > store.revision) throw new EtcdError('futureRev');
 }

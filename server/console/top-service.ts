@@ -1,7 +1,7 @@
 // The gRPC service behind `etcdctl top`, and the scanner and counters that it shares with the page.
 
-import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
+import type { LongWork } from '../../lib/process/long-work.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import {
   type ClientsResponse,
@@ -40,7 +40,7 @@ export interface TopDeps extends ClientDeps {
   readonly auth: AuthStore;
   readonly access: CallAccess & ClientDeps['access'];
   readonly kv: ServiceTable;
-  readonly clock: Clock;
+  readonly scans: LongWork;
   readonly scheduler: Scheduler;
 }
 
@@ -52,7 +52,7 @@ export class TopService {
   readonly #counts: Counts;
 
   constructor(deps: TopDeps) {
-    this.scanner = new Scanner(deps.store, deps.clock, deps.scheduler);
+    this.scanner = new Scanner(deps.store, deps.scans);
     this.#counts = new Counts(deps.scheduler);
     this.traffic = new KeyTraffic(deps.kv, deps.grpc, this.#counts);
     this.#deps = deps;

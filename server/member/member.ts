@@ -21,12 +21,12 @@ import type { Logging } from '../log/logging.ts';
 import type { RestoreJob } from '../mvcc/restore-job.ts';
 import { MvccStore } from '../mvcc/store.ts';
 import { createAutoCompactor } from '../node/auto-compactor.ts';
+import { CatchUpJob } from '../node/catch-up-job.ts';
 import { ClusterDuties } from '../node/cluster-duties.ts';
 import { countFailedPromotion } from '../node/metrics.ts';
 import { Node, type NodeDeps } from '../node/node.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import { keptLogBytesMax } from '../node/space/plan-space.ts';
-import { WatchPump } from '../node/watch-pump.ts';
 import { DEFAULT_MAX_UNCOMMITTED_BYTES } from '../raft/limits.ts';
 import { RawNode } from '../raft/raw-node.ts';
 import type { RepairMachine } from '../repair/repair-machine.ts';
@@ -126,7 +126,7 @@ export async function createMember(
     ),
     access: createCallAccess({ ...base, node }, logging.logger('identity/callers.ts')),
     duties: createDuties(base, node, logging, hooks),
-    watchPump: new WatchPump(store.watchHub, timeOf(host), hooks.network.flush),
+    catchUp: new CatchUpJob(store.watchHub, timeOf(host), hooks.network.flush),
     indexKeeper: createIndexKeeper(opened, restored, logging, hooks),
     changes: new ClusterChanges({
       ...hooks.network,
@@ -295,7 +295,7 @@ function createRaft(
 
 type NodeBase = Omit<
   MemberParts,
-  'node' | 'disk' | 'access' | 'duties' | 'watchPump' | 'indexKeeper' | 'changes'
+  'node' | 'disk' | 'access' | 'duties' | 'catchUp' | 'indexKeeper' | 'changes'
 >;
 
 function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node {

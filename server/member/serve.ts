@@ -370,11 +370,11 @@ function startNode({ node }: MemberParts): void {
   }
 }
 
-async function stopNode({ node, watchPump, host }: MemberParts): Promise<void> {
+async function stopNode({ node, catchUp, host }: MemberParts): Promise<void> {
   // Closing the log would block on a stalled disk, with no ticks left to detect it.
   while (node.stalls.state !== 'healthy') await wait(host.scheduler, HAND_OVER_POLL_MS);
   node.stop();
-  watchPump.stop();
+  catchUp.stop();
 }
 
 const nothing = (): void => undefined;

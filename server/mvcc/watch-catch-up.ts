@@ -22,7 +22,7 @@ import { LongRevision, type PrepareEvents } from './long-revision.ts';
 import { StreamedEvents } from './streamed-events.ts';
 import type { WatchLag } from './watch-lag.ts';
 import type { WatchEvent } from './watch-types.ts';
-import { type Watcher, WITH_PREV_KV } from './watcher.ts';
+import { type Watcher, type WatcherOwner, WITH_PREV_KV } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
 
 /** The hub interface used during catch-up. */
@@ -35,6 +35,8 @@ export interface CatchUpHost {
 }
 
 export class WatchCatchUp {
+  /** The stream of the watcher for which records were last read. */
+  leader: WatcherOwner | undefined = undefined;
   readonly #source: WatchSource;
   readonly #host: CatchUpHost;
   readonly #group: WatcherGroup;
@@ -171,6 +173,7 @@ export class WatchCatchUp {
   #serve(members: Watcher[]): void {
     const leader = members[0] as Watcher;
     const from = leader.minRevision;
+    this.leader = leader.owner;
     const riders = members.splice(WATCH_SLICE_WATCHERS);
     const concerned = riders.length > 0 ? new Set() : undefined;
     const limit = this.#recordLimit(members.length);
@@ -227,6 +230,7 @@ export class WatchCatchUp {
       this.#endLong();
       return;
     }
+    this.leader = members.values().next().value?.[0]?.owner;
     const limit = this.#recordLimit(lists.size);
     const records = this.#source.backend.scanRevisions(main, long.nextSub, main, limit);
     const isCut = this.#collect(records, 0, members) || isFullScan(records, limit);

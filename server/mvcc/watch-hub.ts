@@ -18,6 +18,7 @@ import {
   LONG_WATCHED_BYTES_MAX,
   NOTIFIED_PAIRS_MAX,
   RESUMPTION_RECORDS,
+  WATCH_SLICE_RECORDS,
 } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
@@ -25,7 +26,7 @@ import { WatchLag } from './watch-lag.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
 import type { WatchEvent, WatchSink } from './watch-types.ts';
 import { watchedKeyOf } from './watched-key.ts';
-import { FLAG_VARIANTS, type Watcher } from './watcher.ts';
+import { FLAG_VARIANTS, type Watcher, type WatcherOwner } from './watcher.ts';
 import { type RangePlace, WatcherGroup } from './watcher-group.ts';
 import type { TxnChanges } from './write-txn.ts';
 
@@ -47,6 +48,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   readonly memory: FairShare;
   /** Long keys also cost time: every change is compared with them. */
   readonly longKeys: FairShare = new FairShare(LONG_WATCHED_BYTES_MAX);
+  /** The watchers so far that began further back than one step reads. */
+  longReplayCount = 0;
   readonly lag: WatchLag = new WatchLag();
   readonly #source: WatchSource;
   readonly #synced: WatcherGroup;
@@ -126,6 +129,13 @@ export class WatchHub implements StreamHost, CatchUpHost {
   /** One slice of catching up; true when there is more to do. */
   step(): boolean {
     return this.#source.isReady && this.#catchUp.step();
+  }
+
+  /** The stream that the last step has read records for, unless it was already taken. */
+  takeLeader(): WatcherOwner | undefined {
+    const { leader } = this.#catchUp;
+    this.#catchUp.leader = undefined;
+    return leader;
   }
 
   /** Called by the store at the end of a transaction that changed something. */
@@ -210,6 +220,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
       this.becomeSynced(watcher);
       return;
     }
+    if (this.#source.revision - watcher.minRevision >= WATCH_SLICE_RECORDS) this.longReplayCount++;
     this.#source.stats.slowWatchers++;
     this.#catchUp.add(watcher);
     this.onWork?.();

@@ -22,6 +22,10 @@ export class WatchLag {
     return this.#isPressed;
   }
 
+  get hasReady(): boolean {
+    return this.#readyCount > 0;
+  }
+
   noteFullStream(): void {
     this.#isPressed = true;
   }

@@ -248,6 +248,10 @@ export class WatchStream implements WatcherOwner {
     this.#blocked.push(watcher);
   }
 
+  addWork(tookMs: number): void {
+    this.#sink.addWork?.(tookMs);
+  }
+
   #start(request: WatchCreateRequest, key: Uint8Array): void {
     const current = this.#host.revision;
     const { startRevision } = request;

@@ -82,4 +82,6 @@ export interface WatchSink {
   /** True if too many responses are queued. `WatchStream.drained` signals the end of that. */
   isFull(events?: readonly WatchEvent[]): boolean;
   send(response: WatchResponse): void;
+  /** Is told the time that catch-up has spent on it. */
+  addWork?(tookMs: number): void;
 }

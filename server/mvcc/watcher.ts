@@ -50,6 +50,7 @@ export interface WatcherOwner {
   sendStreamed(watcher: Watcher, revision: number, streamed: StreamedEvents): void;
   /** Makes the watcher wait until the sink has room. */
   block(watcher: Watcher): void;
+  addWork(tookMs: number): void;
 }
 
 export class Watcher {

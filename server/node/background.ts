@@ -1,10 +1,11 @@
-// Runs compaction and hashing in slices, so that requests never wait longer than one slice.
+// Runs compaction and hashing in slices.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
+import { LongWork, type Payer } from '../../lib/process/long-work.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { CompactionJob, HashKvJob, RecordWalk } from '../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../mvcc/kv-hasher.ts';
@@ -23,7 +24,6 @@ import {
   WRITERS_ACTIVE_MS,
 } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import type { Payer } from './sliced-reads.ts';
 
 export interface BackgroundOptions {
   /**
@@ -58,6 +58,7 @@ export class Background {
   #writtenMs = Number.NEGATIVE_INFINITY;
   #compactionWaiters: { readonly revision: number; readonly done: () => void }[] = [];
   readonly #hashTurns: HashTurns;
+  readonly #hashes: LongWork;
   #isDamaged = false;
   /** A compaction waits for the store to be found whole. */
   #isSuspended = false;
@@ -82,6 +83,7 @@ export class Background {
     this.#metrics = deps.metrics;
     this.#options = options;
     this.#commit = commit;
+    this.#hashes = new LongWork(deps, HOUSEWORK_SLICE_MS);
     this.#hashTurns = new HashTurns(deps, () => this.#isCompacting);
   }
 
@@ -138,7 +140,7 @@ export class Background {
     }
     const startMs = this.#clock.monotonicMs();
     const slice = (): void =>
-      this.#hashSlice(job, payer, (result) => {
+      this.#runHash(job, payer, (result) => {
         this.#metrics.hashKvSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
         done(result);
       });
@@ -286,31 +288,36 @@ export class Background {
     for (const { revision, done } of waiters) if (revision <= finished) done();
   }
 
-  /** The result is undefined when the store was replaced under the job. */
-  #hashSlice(job: HashKvJob, payer: Payer | undefined, done: SliceDone): void {
+  /** Runs a hash until it ends or must wait. Its result is undefined if the store was replaced. */
+  #runHash(job: HashKvJob, payer: Payer | undefined, done: SliceDone): void {
+    let isDone = false;
+    const step = (): boolean => {
+      if (this.#isStopped || this.#isDamaged) return false;
+      if (job.engine === 'sweep' && !job.done && job.sweepRun?.isOpen !== true) this.#commit();
+      isDone = job.step(HASH_STEP_RECORDS);
+      return !isDone && job.sweepRun?.isBlocked !== true;
+    };
+    const afterSlice = (hasMore: boolean): void => {
+      if (isDone) {
+        job.sweepRun?.close();
+        done(job.result);
+      } else if (!hasMore) this.#awaitSweep(job, payer, done);
+    };
+    this.#hashes.run({ owner: payer?.account?.owner, payer, step, afterSlice });
+  }
+
+  #awaitSweep(job: HashKvJob, payer: Payer | undefined, done: SliceDone): void {
     if (this.#isStopped || this.#isDamaged) {
       job.cancel();
       if (this.#isDamaged) done(new EtcdError('corrupt'));
       return;
     }
-    if (job.engine === 'sweep' && !job.done && job.sweepRun?.isOpen !== true) this.#commit();
-    const startMs = this.#clock.monotonicMs();
-    const endMs = startMs + HOUSEWORK_SLICE_MS;
-    let isDone = job.step(HASH_STEP_RECORDS);
-    while (!isDone && this.#clock.monotonicMs() < endMs && job.sweepRun?.isBlocked !== true)
-      isDone = job.step(HASH_STEP_RECORDS);
     const pausedMs = this.#clock.monotonicMs();
-    payer?.addWork?.(pausedMs - startMs);
-    if (!isDone) {
-      const isSweeping = job.sweepRun?.isOpen === true && job.sweepRun.isBlocked;
-      this.#resume(job, () => {
-        const waitedMs = this.#clock.monotonicMs() - pausedMs;
-        if (isSweeping) payer?.addWork?.(SWEEP_WORK_FRACTION * waitedMs);
-        this.#hashSlice(job, payer, done);
-      });
-      return;
-    }
-    job.sweepRun?.close();
-    done(job.result);
+    const isSweeping = job.sweepRun?.isOpen === true;
+    this.#resume(job, () => {
+      const waitedMs = this.#clock.monotonicMs() - pausedMs;
+      if (isSweeping) payer?.addWork?.(SWEEP_WORK_FRACTION * waitedMs);
+      this.#runHash(job, payer, done);
+    });
   }
 }

@@ -4,6 +4,7 @@
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import { LongWork, type Payer } from '../../lib/process/long-work.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Steps } from '../apply/apply-job.ts';
 import { APPLY_ROWS_MAX, SORT_SLICE_ROWS } from '../apply/limits.ts';
@@ -15,7 +16,7 @@ import type { LeaseTime } from './lease-clock.ts';
 import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from './limits.ts';
 import type { Caller } from './proposals.ts';
 import type { RequestIdGenerator } from './request-id.ts';
-import type { Payer } from './sliced-reads.ts';
+import { runSteps } from './run-steps.ts';
 
 export interface LeaseTimes {
   readonly ttlSeconds: number;
@@ -68,12 +69,15 @@ const FINAL_ERRORS: ReadonlySet<EtcdErrorCode> = new Set(['leaseNotFound', 'stop
 
 export class LeaseAccess {
   readonly #deps: LeaseAccessDeps;
+  /** Of very many keys or leases. */
+  readonly #lists: LongWork;
   /** The request time (monotonic) and term of the last leadership confirmation. */
   #provenMs = 0;
   #provenTerm = 0;
 
   constructor(deps: LeaseAccessDeps) {
     this.#deps = deps;
+    this.#lists = new LongWork(deps, BACKGROUND_SLICE_MS);
   }
 
   nextLeaseId(): bigint {
@@ -130,36 +134,15 @@ export class LeaseAccess {
       else if (!withKeys) done({ ...times, keys: [] });
       else if (lessor.attachedTo(id) <= APPLY_ROWS_MAX) done({ ...times, keys: lessor.keysOf(id) });
       else
-        this.#inTurns(keysInSteps(lessor, id), (keys) =>
+        runSteps(this.#lists, keysInSteps(lessor, id), (keys) =>
           done(isEtcdError(keys) ? keys : { ...times, keys }),
         );
     });
   }
 
-  /** Very many keys or leases take several turns. */
-  #inTurns<T>(steps: Steps<T>, done: (result: T | EtcdError) => void, payer?: Payer): void {
-    const { clock, scheduler } = this.#deps;
-    const startMs = clock.monotonicMs();
-    try {
-      let next = steps.next();
-      while (next.done !== true && clock.monotonicMs() < startMs + BACKGROUND_SLICE_MS)
-        next = steps.next();
-      payer?.addWork?.(clock.monotonicMs() - startMs);
-      if (next.done === true) {
-        done(next.value);
-        return;
-      }
-    } catch (error) {
-      if (!isEtcdError(error)) throw error;
-      done(error);
-      return;
-    }
-    scheduler.soon(() => this.#inTurns(steps, done, payer));
-  }
-
   /** The ids of all leases, earliest expiry first. */
   list(done: (ids: readonly bigint[] | EtcdError) => void, payer?: Payer): void {
-    this.#inTurns(this.#sortedIds(), done, payer);
+    runSteps(this.#lists, this.#sortedIds(), done, { owner: payer?.account?.owner, payer });
   }
 
   *#sortedIds(): Steps<readonly bigint[]> {

@@ -4,7 +4,8 @@
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Clock } from '../../lib/base/clock.ts';
-import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { LongWork } from '../../lib/process/long-work.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Steps } from '../apply/apply-job.ts';
 import { APPLY_ROWS_MAX } from '../apply/limits.ts';
@@ -12,6 +13,7 @@ import type { ReadRules } from '../apply/request-access.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import { BACKGROUND_SLICE_MS } from './limits.ts';
+import { runSteps } from './run-steps.ts';
 
 export interface LeaseRightsDeps {
   readonly lessor: Lessor;
@@ -24,9 +26,11 @@ export type LeaseRight = 'read' | 'write';
 
 export class LeaseRights {
   readonly #deps: LeaseRightsDeps;
+  readonly #work: LongWork;
 
   constructor(deps: LeaseRightsDeps) {
     this.#deps = deps;
+    this.#work = new LongWork(deps, BACKGROUND_SLICE_MS);
   }
 
   /** Calls back with the error, or undefined if allowed. Synchronous when there are few keys. */
@@ -36,8 +40,12 @@ export class LeaseRights {
     right: LeaseRight,
     done: (refusal: EtcdError | undefined) => void,
   ): void {
-    if (this.#deps.rules.isAdmin(identity)) done(undefined);
-    else this.#run(this.#checkInSteps(identity, leases, right), done);
+    if (this.#deps.rules.isAdmin(identity)) {
+      done(undefined);
+      return;
+    }
+    const steps = this.#checkInSteps(identity, leases, right);
+    runSteps(this.#work, steps, (refusal) => done(refusal ?? undefined), { owner: identity?.name });
   }
 
   *#checkInSteps(
@@ -76,22 +84,5 @@ export class LeaseRights {
       if (right === 'read') rules.checkRead(identity, key, EMPTY_BYTES);
       else rules.checkWrite(identity, key, EMPTY_BYTES);
     }
-  }
-
-  #run(steps: Steps<void>, done: (refusal: EtcdError | undefined) => void): void {
-    const { clock, scheduler } = this.#deps;
-    const endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
-    try {
-      while (steps.next().done !== true) {
-        if (clock.monotonicMs() < endMs) continue;
-        scheduler.soon(() => this.#run(steps, done));
-        return;
-      }
-    } catch (error) {
-      if (!isEtcdError(error)) throw error;
-      done(error);
-      return;
-    }
-    done(undefined);
   }
 }

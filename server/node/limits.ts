@@ -128,8 +128,8 @@ export const LONE_CATCHUP_BYTES: number = 1024 * 1024;
  */
 export const BACKGROUND_SLICE_MS = 4;
 
-/** While new connections bring watchers that are behind, catch-up has a slice this often. */
-export const ACCEPTING_SLICE_INTERVAL_MS = 20;
+/** While more watchers that are behind arrive, catch-up has a slice this often. */
+export const ARRIVING_SLICE_INTERVAL_MS = 20;
 
 /**
  * Slice length for compaction and hashing. It is half as long, because on an overloaded machine

@@ -4,6 +4,7 @@
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import { LongWork } from '../../lib/process/long-work.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Applier } from '../apply/applier.ts';
 import { MEASURE_RETRY_MS } from '../apply/limits.ts';
@@ -29,12 +30,14 @@ export class ProposalScreen {
   /** Large writes wait while deleted records are removed from a disk that is nearly full. */
   isPaced = false;
   readonly #deps: ScreenDeps;
+  readonly #work: LongWork;
   /** Grants that are proposed and not yet applied, by user. */
   readonly #granting: Map<string, number> = new Map();
   #isMeasuring = false;
 
   constructor(deps: ScreenDeps) {
     this.#deps = deps;
+    this.#work = new LongWork(deps, HOUSEWORK_SLICE_MS);
   }
 
   submit(proposal: Proposal, listener: ProposalListener, waitedMs: number = 0): void {
@@ -49,18 +52,20 @@ export class ProposalScreen {
 
   /** Starts measuring the quotas whose usage is unknown. */
   measure(): void {
-    const { applier, store, clock, scheduler, isStopped } = this.#deps;
-    const { quotas } = applier.tenants;
-    if (this.#isMeasuring || quotas.isMeasured || isStopped() || !store.isReady || store.isAhead)
-      return;
-    const endMs = clock.monotonicMs() + HOUSEWORK_SLICE_MS;
-    do quotas.measure();
-    while (!quotas.isMeasured && clock.monotonicMs() < endMs);
+    if (this.#isMeasuring || !this.#mayMeasure()) return;
     this.#isMeasuring = true;
-    scheduler.soon(() => {
-      this.#isMeasuring = false;
-      this.measure();
+    this.#work.run({
+      step: () => {
+        if (this.#mayMeasure()) this.#deps.applier.tenants.quotas.measure();
+        this.#isMeasuring = this.#mayMeasure();
+        return this.#isMeasuring;
+      },
     });
+  }
+
+  #mayMeasure(): boolean {
+    const { applier, store, isStopped } = this.#deps;
+    return !applier.tenants.quotas.isMeasured && !isStopped() && store.isReady && !store.isAhead;
   }
 
   /** Waits before proposing, because in the log this write would block all later ones. */

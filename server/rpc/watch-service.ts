@@ -15,7 +15,6 @@ import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
-import type { Replay } from '../node/watch-pump.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
 import { WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
@@ -27,8 +26,6 @@ import { EventSender } from './watch-events.ts';
 
 export interface WatchServiceDeps {
   readonly hub: WatchHub;
-  /** The streams that the time of catching up is charged to. */
-  readonly replays?: Set<Replay>;
   /** Counts a stream's watchers for its user. */
   readonly openShare?: (call: BidiCall, stream: WatchStream) => WatchShare;
   /** Called for each create request, with its denial if any. May also refuse it. */
@@ -64,7 +61,7 @@ export function createWatchService(deps: WatchServiceDeps): ServiceTable {
 const SMALLEST_KEY: Uint8Array = new Uint8Array(1);
 
 /** One client stream. */
-class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
+class WatchCall implements BidiListener, WatchSink, GuardedStream {
   readonly #deps: WatchServiceDeps;
   readonly #sender: EventSender;
   readonly #call: BidiCall;
@@ -120,7 +117,6 @@ class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
     this.#unreadCount = 0;
     if (isPaused) call.resume();
     this.#stream.drained();
-    this.#noteReplay();
   }
 
   onCancelled(call: BidiCall): void {
@@ -157,16 +153,8 @@ class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
 
   // ---- the hub's side
 
-  get isReplaying(): boolean {
-    return !this.#isFull && this.#stream.syncedCount < this.#stream.watcherCount;
-  }
-
   addWork(tookMs: number): void {
     this.#call.addWork(tookMs);
-  }
-
-  #noteReplay(): void {
-    if (this.isReplaying) this.#deps.replays?.add(this);
   }
 
   get isCrowded(): boolean {
@@ -264,7 +252,6 @@ class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
       noPut: request.filters.includes(FilterType.noput),
       noDelete: request.filters.includes(FilterType.nodelete),
     });
-    this.#noteReplay();
   }
 
   /** etcd: an invalid revision is reported first. */
@@ -299,7 +286,6 @@ class WatchCall implements BidiListener, WatchSink, Replay, GuardedStream {
     this.#unpin();
     this.#releasePending();
     this.#stopProgress();
-    this.#deps.replays?.delete(this);
     this.#deps.redirects?.removeWatch(this.#call);
     this.#stream.close();
     this.#share?.update();

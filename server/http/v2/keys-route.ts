@@ -2,6 +2,8 @@
 // server/etcdserver/api/v2http/client.go.
 
 import { addressOwner, FairShare, type Owner } from '../../../lib/base/fair-share.ts';
+import { LongWork } from '../../../lib/process/long-work.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { Request } from '../../../lib/proto/gen/etcdserver.ts';
 import type { Caller } from '../../node/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
@@ -14,6 +16,7 @@ import type { Respond } from '../responses.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { V2Access } from './access.ts';
 import { KEYS_PATH, type KeyRequest, readKeyRequest } from './key-request.ts';
+import { SLICE_MS } from './limits.ts';
 import type { V2Ports } from './ports.ts';
 import { quorumRead, raftRefusal, writeThroughLog } from './requests.ts';
 import { notAllowed, refusalResponse } from './responses.ts';
@@ -25,12 +28,14 @@ const METHODS = ['HEAD', 'GET', 'PUT', 'POST', 'DELETE'];
 export class KeysRoute {
   readonly #ports: V2Ports;
   readonly #access: V2Access;
+  readonly #bodies: LongWork;
   readonly #watchers: FairShare = new FairShare(WATCHERS_MAX);
   readonly #writes: CallGate = new CallGate(SHARED_WRITES_MAX, WAITING_WRITES_MAX);
 
   constructor(ports: V2Ports, access: V2Access) {
     this.#ports = ports;
     this.#access = access;
+    this.#bodies = new LongWork({ clock: SYSTEM_CLOCK, scheduler: ports.scheduler }, SLICE_MS);
     this.#writes.serve();
   }
 
@@ -123,7 +128,7 @@ export class KeysRoute {
     return {
       status: isCreation(outcome) ? 201 : 200,
       headers: this.#headers(outcome.index),
-      body: textBody(pieces, this.#ports.scheduler),
+      body: textBody(pieces, this.#bodies),
     };
   }
 

@@ -1,58 +1,54 @@
-// Streams responses that take more than one turn to serialize, in slices, as fast as the client
-// reads.
+// Streams long responses in slices, as fast as the client reads.
 
-import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import type { LongJob, LongWork } from '../../../lib/process/long-work.ts';
 import type { HttpResponse, HttpSink, HttpStreamBody } from '../types.ts';
-import { SLICE_MS } from './limits.ts';
+import { STEP_CHARACTERS } from './limits.ts';
 
 /** Returns a string if the response is short, and a streaming body otherwise. */
-export function textBody(pieces: Iterator<string>, scheduler: Scheduler): HttpResponse['body'] {
-  const { text, isWhole } = printSlice(pieces);
-  return isWhole ? text : new SlicedBody(text, pieces, scheduler);
+export function textBody(pieces: Iterator<string>, work: LongWork): HttpResponse['body'] {
+  const { text, isWhole } = printStep(pieces);
+  return isWhole ? text : new SlicedBody(text, pieces, work);
 }
 
-function printSlice(pieces: Iterator<string>): { text: string; isWhole: boolean } {
-  const endMs = performance.now() + SLICE_MS;
+function printStep(pieces: Iterator<string>): { text: string; isWhole: boolean } {
   let text = '';
-  do {
+  while (text.length < STEP_CHARACTERS) {
     const { value, done } = pieces.next();
     if (done === true) return { text, isWhole: true };
     text += value;
-  } while (performance.now() < endMs);
+  }
   return { text, isWhole: false };
 }
 
-class SlicedBody implements HttpStreamBody {
+class SlicedBody implements HttpStreamBody, LongJob {
   readonly #first: string;
   readonly #pieces: Iterator<string>;
-  readonly #scheduler: Scheduler;
+  readonly #work: LongWork;
   #sink: HttpSink | undefined = undefined;
 
-  constructor(first: string, pieces: Iterator<string>, scheduler: Scheduler) {
+  constructor(first: string, pieces: Iterator<string>, work: LongWork) {
     this.#first = first;
     this.#pieces = pieces;
-    this.#scheduler = scheduler;
+    this.#work = work;
   }
 
   start(sink: HttpSink): void {
     this.#sink = sink;
-    if (sink.write(this.#first)) this.#goOn();
+    if (sink.write(this.#first)) this.#work.runLater(this);
   }
 
   onDrain(): void {
-    this.#goOn();
+    this.#work.runLater(this);
   }
 
   onAborted(): void {
     this.#sink = undefined;
   }
 
-  #goOn(): void {
-    this.#scheduler.soon(() => {
-      const { text, isWhole } = printSlice(this.#pieces);
-      const hasRoom = this.#sink?.write(text) ?? false;
-      if (isWhole) this.#sink?.end();
-      else if (hasRoom) this.#goOn();
-    });
+  step(): boolean {
+    const { text, isWhole } = printStep(this.#pieces);
+    const hasRoom = this.#sink?.write(text) ?? false;
+    if (isWhole) this.#sink?.end();
+    return hasRoom && !isWhole;
   }
 }

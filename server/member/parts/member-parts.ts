@@ -11,11 +11,11 @@ import type { ServerConfig } from '../../config/config.ts';
 import type { Tokens } from '../../identity/tokens.ts';
 import type { Lessor } from '../../lease/lessor.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
+import type { CatchUpJob } from '../../node/catch-up-job.ts';
 import type { ClusterDuties } from '../../node/cluster-duties.ts';
 import type { NodeMetrics } from '../../node/metrics.ts';
 import type { Node } from '../../node/node.ts';
 import type { SnapshotKeeper } from '../../node/snapshot-keeper.ts';
-import type { WatchPump } from '../../node/watch-pump.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import type { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
@@ -45,7 +45,7 @@ export interface MemberParts {
   readonly disk: DiskHealth;
   readonly access: MemberAccess;
   readonly duties: ClusterDuties;
-  readonly watchPump: WatchPump;
+  readonly catchUp: CatchUpJob;
   readonly indexKeeper: IndexKeeper;
   readonly snapshots: SnapshotKeeper;
   /** The Raft log's shares of memory. duties/memory-duties.ts changes them in place. */

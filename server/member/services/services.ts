@@ -2,9 +2,11 @@
 
 import { EtcdError, GrpcStatus } from '../../../lib/base/errors.ts';
 import { shownArguments } from '../../../lib/base/safe-text.ts';
+import { LongWork } from '../../../lib/process/long-work.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { createRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { featureStates } from '../../config/feature-gates.ts';
+import { SCAN_SLICE_MS } from '../../console/limits.ts';
 import { Gateway } from '../../http/gateway/gateway.ts';
 import type { GatewayPorts } from '../../http/gateway/types.ts';
 import { createHttpHandler, createMetricsHandler } from '../../http/handler.ts';
@@ -129,7 +131,6 @@ export function createServices(
     createWatchService({
       ...shared,
       hub: store.watchHub,
-      replays: member.watchPump.replays,
       redirects: config.redirectWatchesWhenCutOff ? redirects : undefined,
       openShare: tenancy.openShare,
       onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
@@ -148,7 +149,8 @@ export function createServices(
     register(table);
   const tenants = { settings: node.applier.tenants, reports: tenancy.reports, unsupportedMembers };
   register(createTenantService({ ...shared, ...time, ...tenants, passwords: auth }));
-  const top = createLazyTop({ ...time, store, access, kv, grpc, auth, lessor });
+  const scans = new LongWork(time, SCAN_SLICE_MS);
+  const top = createLazyTop({ ...time, scans, store, access, kv, grpc, auth, lessor });
   register(top.table);
   grpc.register(createHealthService(health));
   reportOutages(member.disk, health, grpc);

@@ -7,8 +7,8 @@ import { memoryBudgetOf } from '../../../lib/base/memory-budget.ts';
 import { createAccountLimits } from '../../../lib/proto/gen/tenants.ts';
 import { H2Connection } from '../../../server/listen/h2-connection.ts';
 import { SocketPump } from '../../../server/listen/socket-pump.ts';
+import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
 import { LeaseAccess } from '../../../server/node/lease-access.ts';
-import { WatchPump } from '../../../server/node/watch-pump.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { GrpcServer } from '../../../server/rpc/grpc/grpc-server.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
@@ -71,7 +71,7 @@ export class SimServer {
         responses: BUDGET.unreadResponseBytes,
       },
     });
-    new WatchPump(store.watchHub, { clock: time, scheduler: time }, () => undefined);
+    new CatchUpJob(store.watchHub, { clock: time, scheduler: time }, () => undefined);
     const watch = createWatchService({
       hub: store.watchHub,
       access,

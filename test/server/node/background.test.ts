@@ -10,6 +10,7 @@ import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { PINNED_BYTES_MIN, PINNED_MS_MAX } from '../../../server/mvcc/limits.ts';
 import type { WatchResponse } from '../../../server/mvcc/watch-types.ts';
 import { Background } from '../../../server/node/background.ts';
+import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
 import {
   BACKGROUND_SLICE_MS,
   COMPACTION_SLICE_MS_MAX,
@@ -17,7 +18,6 @@ import {
   HOUSEWORK_SLICE_MS,
 } from '../../../server/node/limits.ts';
 import { createNodeMetrics } from '../../../server/node/metrics.ts';
-import { WatchPump } from '../../../server/node/watch-pump.ts';
 import { ApplyWorld } from '../../support/apply-harness.ts';
 import { compact, hashKv } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
@@ -287,7 +287,7 @@ describe('hashes', () => {
 describe('watchers that are behind', () => {
   it('get a slice per turn, and their answers are let out', () => {
     let flushes = 0;
-    const pump = new WatchPump(world.store.watchHub, { clock: time, scheduler: time }, () => {
+    const pump = new CatchUpJob(world.store.watchHub, { clock: time, scheduler: time }, () => {
       flushes++;
     });
     const responses: WatchResponse[] = [];

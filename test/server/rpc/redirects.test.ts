@@ -18,7 +18,7 @@ import {
   encodeRangeRequest,
   encodeWatchRequest,
 } from '../../../lib/proto/gen/rpc.ts';
-import { WatchPump } from '../../../server/node/watch-pump.ts';
+import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { authenticate } from '../../../server/rpc/authenticate.ts';
 import { createGate } from '../../../server/rpc/gate.ts';
@@ -458,7 +458,7 @@ it('ends a keep-alive stream that waits for the token of another member', () => 
 describe('watches with --redirect-watches-when-cut-off', () => {
   function watch(metadata: Record<string, string>, ...requests: object[]) {
     const { store, time, header, access } = world;
-    new WatchPump(store.watchHub, { clock: time, scheduler: time }, () => undefined);
+    new CatchUpJob(store.watchHub, { clock: time, scheduler: time }, () => undefined);
     const table = createWatchService({
       ...{ hub: store.watchHub, stats: store.stats, access, header, redirects },
       ...{ fragmentBytes: 1000, everyProgressInterval: () => () => undefined },

@@ -14,7 +14,7 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '../../../lib/proto/gen/rpc.ts';
-import { WatchPump } from '../../../server/node/watch-pump.ts';
+import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { WATCH_RESPONSES_UNREAD_MAX } from '../../../server/rpc/limits.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';
@@ -32,7 +32,7 @@ beforeEach(() => {
   world = new RpcWorld();
   world.start();
   const { time, store, header, access } = world;
-  new WatchPump(store.watchHub, { clock: time, scheduler: time }, () => undefined);
+  new CatchUpJob(store.watchHub, { clock: time, scheduler: time }, () => undefined);
   table = createWatchService({
     hub: store.watchHub,
     access,

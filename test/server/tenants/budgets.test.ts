@@ -185,7 +185,7 @@ it('divides v2 writes', () => {
 });
 
 it('divides the scans of the console', async () => {
-  const scanner = new Scanner({}, {}, manualScheduler());
+  const scanner = new Scanner({}, { runLater: nothing });
   const scan = (user, read) => scanner.scan({ user, read }, { prefix: '' });
   const scans = Array.from({ length: 1000 }, () => scan('noisy', [{ begin: 'a', end: 'b' }]));
   await expect(Promise.race(scans)).rejects.toThrow('too many requests');

@@ -26,7 +26,7 @@ import {
   encodeLeaseRevokeRequest,
 } from '../../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../../lib/proto/payload-field.ts';
-import { WatchPump } from '../../../../server/node/watch-pump.ts';
+import { CatchUpJob } from '../../../../server/node/catch-up-job.ts';
 import type { ServiceTable } from '../../../../server/rpc/grpc/types.ts';
 import { createElectionService } from '../../../../server/rpc/queue/election-service.ts';
 import { LocalStore } from '../../../../server/rpc/queue/local-store.ts';
@@ -55,7 +55,7 @@ beforeEach(() => {
   world = new RpcWorld();
   world.start();
   const { node, access, reader, store, time, header } = world;
-  new WatchPump(store.watchHub, { clock: time, scheduler: time }, () => undefined);
+  new CatchUpJob(store.watchHub, { clock: time, scheduler: time }, () => undefined);
   nextLease = 1000n;
   places = new Places();
   const local = new LocalStore({
