@@ -1,24 +1,12 @@
-// A running member: combines Raft, the store, leases and alarms to serve requests. This file wires
-// the components together, manages their lifecycle, and decides refusals and timeouts.
-
-import type { Backend } from '../../lib/base/backend.ts';
-import { uint64Bytes } from '../../lib/base/bytes.ts';
-import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
-import type { Logger } from '../../lib/base/logger.ts';
-import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
+import type { Cancel } from '../../lib/process/scheduler.ts';
 import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
 import { encodeRaftRequest } from '../../lib/proto/hot.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
-import type { AlarmStore } from '../alarm/alarm-store.ts';
-import { Applier } from '../apply/applier.ts';
+import type { Applier } from '../apply/applier.ts';
 import { decodeCommand, withEtcdPayload } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
-import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
-import type { Lessor } from '../lease/lessor.ts';
-import type { MvccStore } from '../mvcc/store.ts';
-import type { RawNode } from '../raft/raw-node.ts';
 import { ignored, type StepResult } from '../raft/step-result.ts';
 import {
   type ConfChange,
@@ -28,9 +16,8 @@ import {
   type SoftState,
 } from '../raft/types.ts';
 import type { Proposer, RaftView } from './api.ts';
-import { AppendBrake } from './append-brake.ts';
 import { ApplyQueue } from './apply-queue.ts';
-import { Background, type BackgroundOptions } from './background.ts';
+import { Background } from './background.ts';
 import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { ForeignProposals } from './foreign-proposals.ts';
@@ -39,72 +26,20 @@ import { Leadership } from './leadership.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { LeaseProposer } from './lease-proposer.ts';
 import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
-import type { NodeMetrics } from './metrics.ts';
 import { NoSpaceAlarm, proposeNoSpace } from './no-space-alarm.ts';
-import type { Membership, SnapshotInstaller } from './ports.ts';
+import type { NodeDeps, NodeOptions } from './node-deps.ts';
+import { createApplier, createLoop, createReads } from './node-parts.ts';
 import { ProposalScreen } from './proposal-screen.ts';
 import { type Caller, Proposal, type ProposalListener, Proposals } from './proposals.ts';
-import { ReadIndexQueue, type ReadListener } from './read-index.ts';
-import { type LogWriter, ReadyLoop } from './ready-loop.ts';
+import type { ReadIndexQueue, ReadListener } from './read-index.ts';
+import type { ReadyLoop } from './ready-loop.ts';
 import { RequestIdGenerator } from './request-id.ts';
 import { SlicedReads } from './sliced-reads.ts';
 import { SlowRequests } from './slow-requests.ts';
-import { SnapshotInstalls } from './snapshot-installs.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { StallGuard } from './stall-guard.ts';
-import { type StoreCommitOptions, StoreCommits } from './store-commits.ts';
+import { StoreCommits } from './store-commits.ts';
 import { WritePacer } from './write-pacer.ts';
-
-export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
-  readonly heartbeatIntervalMs: number;
-  readonly electionTimeoutMs: number;
-  readonly maxRequestBytes: number;
-  /** Total size of pending proposals (default: no limit). */
-  readonly proposalBytesMax?: number;
-  /**
-   * Committed entries that wait to be applied before a follower slows its leader (default: any).
-   */
-  readonly backlogBytesMax?: () => number;
-  /** Negative: no quota. */
-  readonly quotaBytes: number;
-  /** Whether lease checkpoints are persisted. Called for each checkpoint. */
-  readonly persistLeaseCheckpoints: () => boolean;
-  /** Accept lease revocations even when apply lag causes other requests to be rejected. */
-  readonly priorityRequests: boolean;
-  /** An apply that takes longer is logged and counted. */
-  readonly warningApplyMs: number;
-}
-
-export interface NodeDeps {
-  readonly memberId: bigint;
-  readonly raft: RawNode;
-  readonly log: LogWriter;
-  readonly backend: Backend;
-  readonly store: MvccStore;
-  readonly lessor: Lessor;
-  readonly alarms: AlarmStore;
-  readonly auth: AuthStore;
-  readonly membership: Membership;
-  /** The store's consistent index and term. */
-  readonly position: { readonly index: number; readonly term: number };
-  readonly snapshots: SnapshotKeeper;
-  readonly installer: SnapshotInstaller;
-  /** Sends messages to other members. */
-  readonly send: (messages: readonly Message[]) => void;
-  /** Flushes this turn's responses. */
-  readonly flush: () => void;
-  readonly onLeaderChanged: (state: SoftState) => void;
-  /** Receives committed entries in order, before they are applied. */
-  readonly onCommitted?: ((entries: readonly Entry[]) => void) | undefined;
-  /** Reports a fatal error; called at most once. */
-  readonly onFatal: (error: unknown) => void;
-  readonly clock: Clock;
-  /** The clock for lease expiry (default: `clock`). */
-  readonly leaseClock?: Clock;
-  readonly scheduler: Scheduler;
-  readonly logger: Logger;
-  readonly metrics: NodeMetrics;
-}
 
 export class Node implements Proposer {
   readonly background: Background;
@@ -147,9 +82,14 @@ export class Node implements Proposer {
     this.#requestTimeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * options.electionTimeoutMs;
     this.ids = new RequestIdGenerator(deps.memberId, deps.clock.wallMs());
     this.background = new Background(deps.store, deps, options, () => this.#commits.commitAll());
-    this.applier = this.#createApplier();
+    const appliedIndex = (): number => this.#entries.appliedIndex;
+    this.applier = createApplier(deps, options, {
+      onCompaction: () => this.background.compact(),
+      onNoSpace: () => this.#noSpace.raise(),
+      appliedIndex,
+    });
     this.#foreign = new ForeignProposals({ ...deps, applier: this.applier });
-    this.#reads = this.#createReads();
+    this.#reads = createReads(deps, this.ids, appliedIndex, this.#requestTimeoutMs);
     this.contact = new LeaderContact(
       { ...deps, onCutOff: (sinceMs) => this.#reads.failAskedBefore(sinceMs) },
       options.electionTimeoutMs / options.heartbeatIntervalMs,
@@ -481,39 +421,6 @@ export class Node implements Proposer {
 
   // ---- construction
 
-  #createApplier(): Applier {
-    const { store, lessor, alarms, auth, membership } = this.#deps;
-    return new Applier({
-      store,
-      lessor,
-      alarms,
-      auth,
-      membership,
-      quotaBytes: this.#options.quotaBytes,
-      persistCheckpoints: this.#options.persistLeaseCheckpoints,
-      onCompaction: () => this.background.compact(),
-      onNoSpace: () => this.#noSpace.raise(),
-      onLastQuotaRemoved: () => this.#snapshots.forgetHistory(),
-      appliedIndex: () => this.#entries.appliedIndex,
-    });
-  }
-
-  #createReads(): ReadIndexQueue {
-    const { raft, metrics } = this.#deps;
-    return new ReadIndexQueue(
-      {
-        nextContext: () => uint64Bytes(this.ids.next()),
-        readIndex: (context) => {
-          raft.readIndex(context);
-        },
-        appliedIndex: () => this.#entries.appliedIndex,
-        onSlow: () => metrics.slowReadIndexes.inc(),
-        onFailed: () => metrics.readIndexesFailed.inc(),
-      },
-      this.#requestTimeoutMs,
-    );
-  }
-
   #createEntryApplier(): EntryApplier {
     return new EntryApplier(
       {
@@ -546,62 +453,20 @@ export class Node implements Proposer {
     });
   }
 
-  /** Avoids the listener's overhead when there is none. */
-  #applyEffect(): (entries: readonly Entry[]) => void {
-    const { onCommitted } = this.#deps;
-    if (onCommitted === undefined) return (entries) => this.#queue.add(entries);
-    return (entries) => {
-      onCommitted(entries);
-      this.#queue.add(entries);
-    };
-  }
-
-  /** The store is replaced while Raft keeps running. Entries committed meanwhile are queued. */
-  #createInstalls(): SnapshotInstalls {
-    return new SnapshotInstalls({
-      installer: this.#deps.installer,
-      pause: (done) =>
-        this.#queue.hold(() => {
-          // Nothing staged may outlive the store that is about to be replaced.
-          this.#commits.commit();
-          done();
-        }),
-      onInstalled: ({ metadata: { index, term } }) => {
-        this.#entries.reset(index, term);
-        this.applier.restore();
-        this.#snapshots.recordSnapshot(index);
-        this.#deps.raft.applied(index);
-        this.#loop.wake();
-      },
-      resume: () => {
-        this.#queue.release();
-        this.background.compact();
-      },
-      onBusy: (isBusy) => this.#deps.metrics.snapshotsInApply.set(isBusy ? 1 : 0),
-      isStopped: () => this.#isStopped,
-    });
-  }
-
   #createLoop(): ReadyLoop {
-    const installs = this.#createInstalls();
-    const { backlogBytesMax = () => Number.POSITIVE_INFINITY } = this.#options;
-    const backlogBytes = (): number => this.#queue.waitingBytes + this.#deps.raft.blockedBytes;
-    const brake = new AppendBrake(() => backlogBytes() > backlogBytesMax());
-    return new ReadyLoop({
-      ...this.#deps,
-      log: this.#deps.metrics.entryTimes.timed(this.#deps.log, this.#deps.clock),
-      proposals: this.#proposals,
-      reads: this.#reads,
+    return createLoop(this.#deps, this.#options, {
+      applier: this.applier,
+      background: this.background,
+      commits: this.#commits,
       contact: this.contact,
-      effects: {
-        onSoftState: (state) => this.#onSoftState(state),
-        saveSnapshot: (snapshot, saved) => installs.save(snapshot, saved),
-        onSnapshotPersisted: (snapshot) => installs.install(snapshot),
-        send: (messages) => this.#deps.send(brake.pass(messages)),
-        apply: this.#applyEffect(),
-        appliedIndex: () => this.#entries.appliedIndex,
-        flush: () => this.#flush(brake.release()),
-      },
+      entries: this.#entries,
+      proposals: this.#proposals,
+      queue: this.#queue,
+      reads: this.#reads,
+      onSoftState: (state) => this.#onSoftState(state),
+      flush: (acknowledgement) => this.#flush(acknowledgement),
+      wake: () => this.#loop.wake(),
+      isStopped: () => this.#isStopped,
     });
   }
 }
