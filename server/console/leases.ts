@@ -1,7 +1,7 @@
 // Lists the leases of the keys that a viewer may read, with only those keys.
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Lessor } from '../lease/lessor.ts';
-import type { LeaseAccess } from '../node/lease-access.ts';
+import type { LeaseAccess } from '../node/lease/lease-access.ts';
 import type { Binary, LeaseRow, LeaseTime, Listing } from './api.ts';
 import { FieldError } from './fields.ts';
 import { END, listed } from './intervals.ts';

@@ -20,14 +20,14 @@ import { LeaseMetrics } from '../lease/metrics.ts';
 import type { Logging } from '../log/logging.ts';
 import type { RestoreJob } from '../mvcc/restore-job.ts';
 import { MvccStore } from '../mvcc/store.ts';
-import { createAutoCompactor } from '../node/auto-compactor.ts';
-import { CatchUpJob } from '../node/catch-up-job.ts';
-import { ClusterDuties } from '../node/cluster-duties.ts';
+import { createAutoCompactor } from '../node/duties/auto-compactor.ts';
+import { ClusterDuties } from '../node/duties/cluster-duties.ts';
+import { SnapshotKeeper } from '../node/duties/snapshot-keeper.ts';
 import { countFailedPromotion } from '../node/metrics.ts';
 import { Node } from '../node/node.ts';
 import type { NodeDeps } from '../node/node-deps.ts';
-import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import { keptLogBytesMax } from '../node/space/plan-space.ts';
+import { CatchUpJob } from '../node/work/catch-up-job.ts';
 import { DEFAULT_MAX_UNCOMMITTED_BYTES } from '../raft/limits.ts';
 import { RawNode } from '../raft/raw-node.ts';
 import type { RepairMachine } from '../repair/repair-machine.ts';
@@ -384,7 +384,7 @@ function createDuties(
     othersVersions: hooks.network.othersVersions,
     revision: () => store.revision,
     compactor: createCompactor(config.autoCompaction, base.host.clock.monotonicMs()),
-    logger: logging.logger('node/cluster-duties.ts'),
+    logger: logging.logger('node/duties/cluster-duties.ts'),
   });
 }
 
@@ -407,7 +407,7 @@ function createSnapshotKeeper(
   return new SnapshotKeeper(
     {
       raft,
-      logger: logging.logger('node/snapshot-keeper.ts'),
+      logger: logging.logger('node/duties/snapshot-keeper.ts'),
       capture: () => ({
         confState: raft.confState(),
         data: v2SnapshotData(v2, membership.v2View(), host),

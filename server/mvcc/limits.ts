@@ -78,19 +78,19 @@ export const VALUE_SLAB_ITEM_BYTES_MAX: number = VALUE_SLAB_BYTES >>> 3;
 export const TXN_CHANGES_KEPT = 4096;
 
 /**
- * Records a catch-up slice of the watch hub reads at most. etcd: watchBatchMaxRevs, distinct
+ * Records a catch-up step of the watch hub reads at most. etcd: watchBatchMaxRevs, distinct
  * revisions.
  */
-export const WATCH_SLICE_RECORDS = 1000;
+export const WATCH_STEP_RECORDS = 1000;
 
 /**
- * Records that a catch-up slice reads even if they are large. etcd sends a short history in one
+ * Records that a catch-up step reads even if they are large. etcd sends a short history in one
  * response, and its tests of fragments expect that of ten values of 1 MB.
  */
-export const WATCH_SLICE_RECORDS_MIN = 16;
+export const WATCH_STEP_RECORDS_MIN = 16;
 
 /** The part of `loadedBytesMax` that those may take: one scan at the smallest memory limit. */
-export const WATCH_SLICE_FRACTION: number = 1 / 6;
+export const WATCH_STEP_FRACTION: number = 1 / 6;
 
 /** The assumed size of an unread value: the default request size limit. */
 export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
@@ -111,22 +111,22 @@ export const STREAMED_EVENT_RECORDS = 64;
 export const STREAMED_EVENT_BYTES: number = 256 * 1024;
 
 /**
- * Watchers that get events from one catch-up slice at most. etcd: maxWatchersPerSync, 512, for all
+ * Watchers that get events from one catch-up step at most. etcd: maxWatchersPerSync, 512, for all
  * records at once.
  */
-export const WATCH_SLICE_WATCHERS = 1024;
+export const WATCH_STEP_WATCHERS = 1024;
 
-/** Events times watchers that one catch-up slice aims at: about 5 ms of handing out responses. */
-export const WATCH_SLICE_DELIVERIES = 20_000;
+/** Events times watchers that one catch-up step aims at: about 5 ms of handing out responses. */
+export const WATCH_STEP_DELIVERIES = 20_000;
 
 /**
- * Full catch-up slices after which watchers further behind have their turns. The streak then has
+ * Full catch-up steps after which watchers further behind have their turns. The streak then has
  * most of the time, and they wait less than 0.1 s.
  */
-export const WATCH_STREAK_SLICES = 16;
+export const WATCH_STREAK_STEPS = 16;
 
-/** Waiting watchers that a catch-up slice examines to find those near its first revision. */
-export const WATCH_SLICE_CANDIDATES = 8192;
+/** Waiting watchers that a catch-up step examines to find those near its first revision. */
+export const WATCH_STEP_CANDIDATES = 8192;
 
 /**
  * A range with at least this many watchers gets one response per batch of entries. Others get one

@@ -11,7 +11,6 @@ import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { CompactionJob, HashKvJob, type JobHost, type WalkEngines } from './background-jobs.ts';
 import { fitCheckpoint, type IndexCheckpoint } from './checkpoint-reader.ts';
-import type { WatchSource } from './event-batch.ts';
 import { IndexBuilder } from './index-builder.ts';
 import { type CheckpointHost, CheckpointJob, type LeaseOf } from './index-checkpoint.ts';
 import { KeyIndex } from './key-index.ts';
@@ -32,7 +31,8 @@ import { type RevisionPin, RevisionPins } from './revision-pins.ts';
 import { SelectCursor, type SelectOptions, type SelectSource } from './select-cursor.ts';
 import { encodeMainRevision } from './stored-revision.ts';
 import { ValueCache } from './value-cache.ts';
-import { WatchHub, type WatchOptions } from './watch-hub.ts';
+import type { WatchSource } from './watch/event-batch.ts';
+import { WatchHub, type WatchOptions } from './watch/watch-hub.ts';
 import { type TxnChanges, type WriteTarget, WriteTxn } from './write-txn.ts';
 
 export interface MvccOptions extends WatchOptions {

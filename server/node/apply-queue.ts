@@ -6,7 +6,7 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
-import type { WatchHub } from '../mvcc/watch-hub.ts';
+import type { WatchHub } from '../mvcc/watch/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import { APPLY_SLICE_MS } from './limits.ts';

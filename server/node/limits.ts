@@ -284,7 +284,7 @@ export const PACING_MS = 100;
 /** The bytes of paced writes in a turn: 3 ms of work, with the events of three API servers. */
 export const PACED_TURN_BYTES: number = 256 * 1024;
 
-/** Paced writes that may wait in each queue: a few seconds' worth. Further ones push the first on. */
+/** Paced writes that may wait in each queue: seconds of work. Further ones push the first on. */
 export const PACED_WRITES_MAX = 10_000;
 
 /** Paced writes in a turn, for each revision by which lagging watchers advanced in the last. */

@@ -10,12 +10,12 @@ import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import type { Entry, Message, SoftState } from '../raft/types.ts';
-import type { BackgroundOptions } from './background.ts';
+import type { SnapshotKeeper } from './duties/snapshot-keeper.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { Membership, SnapshotInstaller } from './ports.ts';
 import type { LogWriter } from './ready-loop.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import type { StoreCommitOptions } from './store-commits.ts';
+import type { BackgroundOptions } from './work/compactions.ts';
 
 export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
   readonly heartbeatIntervalMs: number;

@@ -7,17 +7,17 @@ import { Applier } from '../apply/applier.ts';
 import type { Message } from '../raft/types.ts';
 import { AppendBrake } from './append-brake.ts';
 import type { ApplyQueue } from './apply-queue.ts';
-import type { Background } from './background.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import type { LeaderContact } from './leader-contact.ts';
 import type { NodeDeps, NodeOptions } from './node-deps.ts';
 import type { Proposals } from './proposals.ts';
-import { ReadIndexQueue } from './read-index.ts';
+import { ReadIndexQueue } from './read/read-index.ts';
 import type { ReadyEffects } from './ready-loop.ts';
 import { ReadyLoop } from './ready-loop.ts';
 import type { RequestIdGenerator } from './request-id.ts';
 import { SnapshotInstalls } from './snapshot-installs.ts';
 import type { StoreCommits } from './store-commits.ts';
+import type { Background } from './work/background.ts';
 
 type ApplierHooks = Pick<ApplierDeps, 'onCompaction' | 'onNoSpace' | 'appliedIndex'>;
 

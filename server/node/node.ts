@@ -1,3 +1,6 @@
+// A running member: combines Raft, the store, leases and alarms to serve requests. This file wires
+// the components together, manages their lifecycle, and decides refusals and timeouts.
+
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Cancel } from '../../lib/process/scheduler.ts';
 import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
@@ -17,28 +20,28 @@ import {
 } from '../raft/types.ts';
 import type { Proposer, RaftView } from './api.ts';
 import { ApplyQueue } from './apply-queue.ts';
-import { Background } from './background.ts';
 import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
+import { Leadership } from './duties/leadership.ts';
+import type { SnapshotKeeper } from './duties/snapshot-keeper.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { ForeignProposals } from './foreign-proposals.ts';
 import { LeaderContact } from './leader-contact.ts';
-import { Leadership } from './leadership.ts';
-import { LeaseKeeper } from './lease-keeper.ts';
-import { LeaseProposer } from './lease-proposer.ts';
+import { LeaseKeeper } from './lease/lease-keeper.ts';
+import { LeaseProposer } from './lease/lease-proposer.ts';
 import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
 import { NoSpaceAlarm, proposeNoSpace } from './no-space-alarm.ts';
 import type { NodeDeps, NodeOptions } from './node-deps.ts';
 import { createApplier, createLoop, createReads } from './node-parts.ts';
 import { ProposalScreen } from './proposal-screen.ts';
 import { type Caller, Proposal, type ProposalListener, Proposals } from './proposals.ts';
-import type { ReadIndexQueue, ReadListener } from './read-index.ts';
+import type { ReadIndexQueue, ReadListener } from './read/read-index.ts';
+import { SlicedReads } from './read/sliced-reads.ts';
 import type { ReadyLoop } from './ready-loop.ts';
 import { RequestIdGenerator } from './request-id.ts';
-import { SlicedReads } from './sliced-reads.ts';
 import { SlowRequests } from './slow-requests.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { StallGuard } from './stall-guard.ts';
 import { StoreCommits } from './store-commits.ts';
+import { Background } from './work/background.ts';
 import { WritePacer } from './write-pacer.ts';
 
 export class Node implements Proposer {

@@ -12,7 +12,7 @@ import { commandCost } from '../apply/quota.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { HOUSEWORK_SLICE_MS } from './limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
-import type { ReadListener } from './read-index.ts';
+import type { ReadListener } from './read/read-index.ts';
 import { PACED_BYTES_MIN, PACED_POLL_MS, PACED_WAIT_MS } from './space/limits.ts';
 
 export interface ScreenDeps {

@@ -10,7 +10,7 @@ import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Entry } from '../raft/types.ts';
 import { PENDING_PROPOSALS_MAX, PROMPT_WRITE_MS_MAX } from './limits.ts';
-import type { ReadCaller } from './sliced-reads.ts';
+import type { ReadCaller } from './read/sliced-reads.ts';
 
 /** The call that a request came with. */
 export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows' | 'addWork'> {

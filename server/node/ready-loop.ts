@@ -23,7 +23,7 @@ import { CommitNotices } from './commit-notices.ts';
 import type { LeaderContact } from './leader-contact.ts';
 import { LONE_TURNS_MIN, PROPOSAL_BATCH_BYTES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './proposals.ts';
-import type { ReadIndexQueue } from './read-index.ts';
+import type { ReadIndexQueue } from './read/read-index.ts';
 
 /** The write-ahead log, as the loop uses it. */
 export interface LogWriter {

@@ -6,7 +6,7 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
-import { LeaseClock } from './lease-clock.ts';
+import { LeaseClock } from './lease/lease-clock.ts';
 import { LEASE_PAUSE_AFTER_MS, LEASE_PAUSE_WRITES_MS_MAX, STALL_MS_MIN } from './limits.ts';
 import { StallDetector, type StallState } from './stall-detector.ts';
 

@@ -7,10 +7,10 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
+import type { SnapshotKeeper } from './duties/snapshot-keeper.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import { COMMIT_BYTES_MAX, COMMIT_ENTRIES_MAX } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
 
 export interface StoreCommitOptions {
   /** Maximum delay between applying a change and committing it. etcd: --backend-batch-interval. */

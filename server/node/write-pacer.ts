@@ -1,6 +1,6 @@
-// Keeps watchers current on a saturated member. A turn would otherwise take in any number of writes,
-// but send only a slice of their events. So while watchers are pressed, each turn proposes only a
-// few writes, and the others wait here, before the log.
+// Keeps watchers current on a saturated member. A turn would otherwise take in any number of
+// writes, but send only a slice of their events. So while watchers are pressed, each turn proposes
+// only a few writes, and the others wait here, before the log.
 //
 // It limits the writes of a turn, not those in flight, so a slow disk or a distant peer changes
 // nothing. And turns follow each other at once while writes wait, so a client that reads slowly
@@ -9,7 +9,7 @@
 import type { Clock } from '../../lib/base/clock.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
-import type { LagReport, WatchLag } from '../mvcc/watch-lag.ts';
+import type { LagReport, WatchLag } from '../mvcc/watch/watch-lag.ts';
 import {
   PACED_ADVANCE_FRACTION,
   PACED_LARGE_BYTES_MIN,

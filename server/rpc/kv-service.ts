@@ -19,8 +19,8 @@ import type {
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { Proposal, ProposalListener } from '../node/proposals.ts';
-import type { ReadListener } from '../node/read-index.ts';
-import type { ReadCaller } from '../node/sliced-reads.ts';
+import type { ReadListener } from '../node/read/read-index.ts';
+import type { ReadCaller } from '../node/read/sliced-reads.ts';
 import {
   type CallAccess,
   callerOf,

@@ -17,7 +17,7 @@ import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { LeaseGrantResult, LeaseRevokeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
-import type { LeaseTimes } from '../node/lease-access.ts';
+import type { LeaseTimes } from '../node/lease/lease-access.ts';
 import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { traceSubjectOf } from './kv-stats.ts';

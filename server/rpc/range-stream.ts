@@ -12,7 +12,7 @@ import { sizeUint32, writeUint32 } from '../../lib/proto/writer.ts';
 import type { LoadedRange, RangeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
-import type { ReadCaller } from '../node/sliced-reads.ts';
+import type { ReadCaller } from '../node/read/sliced-reads.ts';
 import { type CallAccess, rangeReaderOf, refusalAfterRead } from './access.ts';
 import type {
   MessageEncoder,

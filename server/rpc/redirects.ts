@@ -6,7 +6,7 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, GrpcStatus, OUT_OF_SERVICE } from '../../lib/base/errors.ts';
 import { decodeRangeRequest, decodeTxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
-import type { WatchStream } from '../mvcc/watch-stream.ts';
+import type { WatchStream } from '../mvcc/watch/watch-stream.ts';
 import type { LeaderAbsence } from '../node/leader-contact.ts';
 import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';

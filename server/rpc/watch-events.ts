@@ -12,8 +12,8 @@ import {
 } from '../../lib/proto/hot.ts';
 import { sizeBytes } from '../../lib/proto/writer.ts';
 import type { RevisionPin } from '../mvcc/revision-pins.ts';
-import type { EventSpan, StreamedEvents } from '../mvcc/streamed-events.ts';
-import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
+import type { EventSpan, StreamedEvents } from '../mvcc/watch/streamed-events.ts';
+import type { WatchEvent, WatchResponse } from '../mvcc/watch/watch-types.ts';
 import type { BidiCall, MessageEncoder } from './grpc/types.ts';
 import { EVENTS_PER_PIECE, RESPONSE_ROWS_AT_ONCE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';

@@ -12,9 +12,9 @@ import {
 } from '../../lib/proto/gen/rpc.ts';
 import type { Rights } from '../auth/auth-store.ts';
 import type { RevisionPin } from '../mvcc/revision-pins.ts';
-import type { WatchHub } from '../mvcc/watch-hub.ts';
-import type { WatchStream } from '../mvcc/watch-stream.ts';
-import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
+import type { WatchHub } from '../mvcc/watch/watch-hub.ts';
+import type { WatchStream } from '../mvcc/watch/watch-stream.ts';
+import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
 import { WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';

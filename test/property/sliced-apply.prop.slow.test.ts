@@ -13,7 +13,7 @@ import type { RequestOp } from '../../lib/proto/gen/rpc.ts';
 import type { Command } from '../../server/apply/command.ts';
 import { executeRange } from '../../server/apply/range.ts';
 import type { ApplyOutcome, ApplyResult, OpResult } from '../../server/apply/result.ts';
-import type { WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
+import type { WatchResponse, WatchSink } from '../../server/mvcc/watch/watch-types.ts';
 import {
   ApplyWorld,
   compareOf,

@@ -16,8 +16,8 @@ import {
 import { executeRange } from '../../server/apply/range.ts';
 import type { OpResult, RangeResult, TxnResult } from '../../server/apply/result.ts';
 import { readTxn } from '../../server/apply/txn.ts';
-import type { KvReader } from '../../server/node/kv-reader.ts';
 import { BACKGROUND_SLICE_MS } from '../../server/node/limits.ts';
+import type { KvReader } from '../../server/node/read/kv-reader.ts';
 import {
   ApplyWorld,
   compareOf,

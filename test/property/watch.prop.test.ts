@@ -11,8 +11,8 @@ import { compareBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { HELD_WATCHERS_MIN } from '../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
-import type { WatchStream } from '../../server/mvcc/watch-stream.ts';
-import type { WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
+import type { WatchStream } from '../../server/mvcc/watch/watch-stream.ts';
+import type { WatchResponse, WatchSink } from '../../server/mvcc/watch/watch-types.ts';
 import { SimBackend } from '../sim/sim-backend.ts';
 import { openStore, plain } from '../support/mvcc-harness.ts';
 

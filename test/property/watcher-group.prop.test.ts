@@ -5,9 +5,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import type { WatcherOwner } from '../../server/mvcc/watcher.ts';
-import { Watcher } from '../../server/mvcc/watcher.ts';
-import { type RangePlace, WatcherGroup } from '../../server/mvcc/watcher-group.ts';
+import type { WatcherOwner } from '../../server/mvcc/watch/watcher.ts';
+import { Watcher } from '../../server/mvcc/watch/watcher.ts';
+import { type RangePlace, WatcherGroup } from '../../server/mvcc/watch/watcher-group.ts';
 
 const OWNER: WatcherOwner = {
   syncedCount: 0,

@@ -39,7 +39,7 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
   },
   'any-read-context': {
     what: 'a member takes any answer to a read for the answer to all its reads',
-    file: 'server/node/read-index.ts',
+    file: 'server/node/read/read-index.ts',
     from: 'if (batch.index < 0 && batch.contexts.includes(context)) batch.index = state.index;',
     to: 'if (batch.index < 0) batch.index = state.index;',
   },
@@ -98,7 +98,7 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
   },
   'progress-before-start': {
     what: "a requested progress notification is below a watch's start",
-    file: 'server/mvcc/watch-stream.ts',
+    file: 'server/mvcc/watch/watch-stream.ts',
     from: 'if (watcher.startRevision > this.#host.revision) return;',
     to: '',
     flags: ['--members', '3', '--ticks', '150'],

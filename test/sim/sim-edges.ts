@@ -14,7 +14,7 @@ import type {
 } from '../../server/member/parts/member-edges.ts';
 import { timeOf } from '../../server/member/parts/member-host.ts';
 import type { MemberParts } from '../../server/member/parts/member-parts.ts';
-import { KvReader } from '../../server/node/kv-reader.ts';
+import { KvReader } from '../../server/node/read/kv-reader.ts';
 import { SlowRequests } from '../../server/node/slow-requests.ts';
 import type { ProcessParts, SimProcess } from './sim-process.ts';
 

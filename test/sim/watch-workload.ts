@@ -4,8 +4,8 @@
 
 import type { Cancel } from '../../lib/process/scheduler.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
-import type { WatchStream } from '../../server/mvcc/watch-stream.ts';
-import type { WatchEvent, WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
+import type { WatchStream } from '../../server/mvcc/watch/watch-stream.ts';
+import type { WatchEvent, WatchResponse, WatchSink } from '../../server/mvcc/watch/watch-types.ts';
 import type { Clients } from './client.ts';
 import { keyOf } from './kv-workload.ts';
 import { isInRange, type ModelEvent, textOf } from './model.ts';

@@ -2,7 +2,7 @@
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
-import { KvReader } from '../../server/node/kv-reader.ts';
+import { KvReader } from '../../server/node/read/kv-reader.ts';
 import { RequestDurations } from '../../server/node/request-durations.ts';
 import { SlowRequests } from '../../server/node/slow-requests.ts';
 import type { SteppedTime } from './stepped-scheduler.ts';

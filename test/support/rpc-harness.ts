@@ -2,8 +2,8 @@
 
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { Callers } from '../../server/identity/callers.ts';
-import { KvReader } from '../../server/node/kv-reader.ts';
-import { LeaseRights } from '../../server/node/lease-rights.ts';
+import { LeaseRights } from '../../server/node/lease/lease-rights.ts';
+import { KvReader } from '../../server/node/read/kv-reader.ts';
 import { SlowRequests } from '../../server/node/slow-requests.ts';
 import type { CallAccess } from '../../server/rpc/access.ts';
 import type { ServiceTable } from '../../server/rpc/grpc/types.ts';

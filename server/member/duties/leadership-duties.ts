@@ -1,10 +1,10 @@
-// Supplies node/leadership.ts with this member's health, and its peers' fitness and priorities.
+// Supplies the node's leadership with this member's health, and its peers' fitness and priorities.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { wait } from '../../../lib/process/scheduler.ts';
 import { announcedPriority, senderOf } from '../../cluster/transport/peer-headers.ts';
-import type { Candidate, TransferReason } from '../../node/successor.ts';
+import type { Candidate, TransferReason } from '../../node/duties/successor.ts';
 import {
   CURRENT_HEARTBEATS,
   HAND_OVER_MS,

@@ -11,8 +11,8 @@ import type {
 } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { Logging } from '../../log/logging.ts';
-import type { LeaderLeases, LeaseAccess } from '../../node/lease-access.ts';
-import type { VersionMonitorDeps } from '../../node/version-monitor.ts';
+import type { VersionMonitorDeps } from '../../node/duties/version-monitor.ts';
+import type { LeaderLeases, LeaseAccess } from '../../node/lease/lease-access.ts';
 import type { Message, SoftState } from '../../raft/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { ClusterPortDeps } from './cluster-changes.ts';

@@ -3,7 +3,7 @@
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { encodeLeaseCheckpointRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
-import { type LeaderLeases, LeaseAccess } from '../../node/lease-access.ts';
+import { type LeaderLeases, LeaseAccess } from '../../node/lease/lease-access.ts';
 import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
 import type { Parts } from './member-parts.ts';
 

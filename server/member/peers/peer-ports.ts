@@ -15,7 +15,7 @@ import type {
   StepOutcome,
 } from '../../cluster/transport/types.ts';
 import { IndexBuilder } from '../../mvcc/index-builder.ts';
-import type { LeaseAccess } from '../../node/lease-access.ts';
+import type { LeaseAccess } from '../../node/lease/lease-access.ts';
 import { type Message, MessageType, type SnapshotMetadata } from '../../raft/types.ts';
 import { leastCopyBytes } from '../../storage/rocks/generations/reclaim.ts';
 import { leftByCopy } from '../../storage/rocks/room-check.ts';

@@ -10,7 +10,7 @@ import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { PROCESS_SCHEDULER, wait } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
-import { requestDowngrade } from '../../node/downgrade.ts';
+import { requestDowngrade } from '../../node/duties/downgrade.ts';
 import type { HealthState } from '../../rpc/health-service.ts';
 import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';

@@ -16,7 +16,7 @@ import { createRoutes } from '../../console/routes.ts';
 import { blockageOf } from '../../console/verdict.ts';
 import { listen } from '../../listen/listen.ts';
 import type { Listeners, ListenOptions } from '../../listen/types.ts';
-import type { LeaseAccess } from '../../node/lease-access.ts';
+import type { LeaseAccess } from '../../node/lease/lease-access.ts';
 import { identityOfToken } from '../parts/call-access.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import { ownStatus, type Reporting } from '../peers/own-status.ts';

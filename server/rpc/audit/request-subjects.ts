@@ -39,7 +39,7 @@ import {
 import { decodeAccountLimits, decodePrefixQuota } from '../../../lib/proto/gen/tenants.ts';
 import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import { TXN_OPS_IN_ALL_MAX } from '../limits.ts';
-import { queueRange } from '../queue/requests.ts';
+import { queueRange } from '../locks/requests.ts';
 import type { AuditKind, AuditRange, AuditSubject } from './audit-event.ts';
 import { ANY_KEY, describeTxn, revokedKeys } from './operations.ts';
 

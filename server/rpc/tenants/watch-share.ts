@@ -3,7 +3,7 @@
 
 import { EtcdError } from '../../../lib/base/errors.ts';
 import type { FairShare } from '../../../lib/base/fair-share.ts';
-import type { WatchStream } from '../../mvcc/watch-stream.ts';
+import type { WatchStream } from '../../mvcc/watch/watch-stream.ts';
 import type { Tenant } from './tenant.ts';
 
 /** The watch hub's two budgets, divided among users, and the cost of a watcher. */

@@ -5,9 +5,9 @@ import { expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { Prng } from '../../../lib/base/prng.ts';
 import {
-  WATCH_SLICE_CANDIDATES,
-  WATCH_SLICE_DELIVERIES,
-  WATCH_SLICE_WATCHERS,
+  WATCH_STEP_CANDIDATES,
+  WATCH_STEP_DELIVERIES,
+  WATCH_STEP_WATCHERS,
 } from '../../../server/mvcc/limits.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { openStore, put } from '../../support/mvcc-harness.ts';
@@ -47,7 +47,7 @@ it.each([1, 2, 3])('a crowd gets exactly its events, with seed %i', (seed) => {
     write();
     deliveries = 0;
     store.watchHub.step();
-    expect(deliveries).toBeLessThanOrEqual(WATCH_SLICE_DELIVERIES + WATCH_SLICE_WATCHERS);
+    expect(deliveries).toBeLessThanOrEqual(WATCH_STEP_DELIVERIES + WATCH_STEP_WATCHERS);
   }
   const wrong = watchers.filter(({ key, startRevision, seen }) => {
     const due = (written.get(key) ?? []).filter((revision) => revision >= startRevision);
@@ -92,9 +92,9 @@ it('starves no part of a list of ready watchers that is longer than a step exami
   const crowd = store.watchHub.open({ isFull: () => false, send: () => undefined });
   const sink = new RecordingSink();
   const late = store.watchHub.open(sink);
-  for (let i = 0; i < 2 * WATCH_SLICE_CANDIDATES; i++) {
+  for (let i = 0; i < 2 * WATCH_STEP_CANDIDATES; i++) {
     crowd.create(request('a', { startRevision: 2 }));
-    if (i === 1.5 * WATCH_SLICE_CANDIDATES) late.create(request('a', { startRevision: 2 }));
+    if (i === 1.5 * WATCH_STEP_CANDIDATES) late.create(request('a', { startRevision: 2 }));
   }
   sink.take();
   // The writes outrun the crowd, so none of it leaves the list.

@@ -6,7 +6,7 @@ import type {
   WatchCreateRequest,
   WatchResponse,
   WatchSink,
-} from '../../../server/mvcc/watch-types.ts';
+} from '../../../server/mvcc/watch/watch-types.ts';
 
 export class RecordingSink implements WatchSink {
   sent: WatchResponse[] = [];

@@ -10,11 +10,11 @@ import {
   HELD_WATCHERS_MIN,
   LONG_WATCHED_BYTES_MAX,
   NOTIFIED_PAIRS_MAX,
-  WATCH_SLICE_RECORDS,
+  WATCH_STEP_RECORDS,
   WATCHER_BYTES,
 } from '../../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
-import type { WatchResponse, WatchSink } from '../../../server/mvcc/watch-types.ts';
+import type { WatchResponse, WatchSink } from '../../../server/mvcc/watch/watch-types.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, openStore, plain, put, remove } from '../../support/mvcc-harness.ts';
 import { RecordingSink, request, show } from './watch-harness.ts';
@@ -188,7 +188,7 @@ describe('watch events', () => {
       sent.filter((r) => r.watchId === id).flatMap((r) => r.events.map((e) => e.modRevision));
     expect(of(0n)).toEqual(Array.from({ length: 2500 }, (_, i) => i + 2));
     expect(of(1n)).toEqual(Array.from({ length: 1250 }, (_, i) => 2 * i + 3));
-    for (const r of sent) expect(r.events.length).toBeLessThanOrEqual(WATCH_SLICE_RECORDS);
+    for (const r of sent) expect(r.events.length).toBeLessThanOrEqual(WATCH_STEP_RECORDS);
   });
 
   it('keep a huge revision together', () => {

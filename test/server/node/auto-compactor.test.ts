@@ -2,7 +2,10 @@
 // samples by table, the revision growing by one per minute. A failure means history lost too early,
 // or a store that grows without end.
 import { describe, expect, it } from 'vitest';
-import { type AutoCompactor, createAutoCompactor } from '../../../server/node/auto-compactor.ts';
+import {
+  type AutoCompactor,
+  createAutoCompactor,
+} from '../../../server/node/duties/auto-compactor.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -8,9 +8,7 @@ import { isEtcdError } from '../../../lib/base/errors.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { PINNED_BYTES_MIN, PINNED_MS_MAX } from '../../../server/mvcc/limits.ts';
-import type { WatchResponse } from '../../../server/mvcc/watch-types.ts';
-import { Background } from '../../../server/node/background.ts';
-import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
+import type { WatchResponse } from '../../../server/mvcc/watch/watch-types.ts';
 import {
   BACKGROUND_SLICE_MS,
   COMPACTION_SLICE_MS_MAX,
@@ -18,6 +16,8 @@ import {
   HOUSEWORK_SLICE_MS,
 } from '../../../server/node/limits.ts';
 import { createNodeMetrics } from '../../../server/node/metrics.ts';
+import { Background } from '../../../server/node/work/background.ts';
+import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import { ApplyWorld } from '../../support/apply-harness.ts';
 import { compact, hashKv } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';

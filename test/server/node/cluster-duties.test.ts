@@ -4,8 +4,11 @@
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { createMessage } from '../../../lib/proto/gen/raft.ts';
-import { createAutoCompactor } from '../../../server/node/auto-compactor.ts';
-import { ClusterDuties, type ClusterDutiesDeps } from '../../../server/node/cluster-duties.ts';
+import { createAutoCompactor } from '../../../server/node/duties/auto-compactor.ts';
+import {
+  ClusterDuties,
+  type ClusterDutiesDeps,
+} from '../../../server/node/duties/cluster-duties.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 

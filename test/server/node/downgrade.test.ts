@@ -5,7 +5,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { DowngradeAction } from '../../../lib/proto/gen/rpc.ts';
 import { MembershipStore } from '../../../server/cluster/membership-store.ts';
-import { requestDowngrade } from '../../../server/node/downgrade.ts';
+import { requestDowngrade } from '../../../server/node/duties/downgrade.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 

@@ -2,7 +2,7 @@
 // live lease that is lost to an outage, or a dead one that outlasts several.
 
 import { expect, it } from 'vitest';
-import { LeaseClock } from '../../../server/node/lease-clock.ts';
+import { LeaseClock } from '../../../server/node/lease/lease-clock.ts';
 
 function setUp() {
   const time = { nowMs: 0, monotonicMs: () => time.nowMs, wallMs: () => time.nowMs };

@@ -5,8 +5,8 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { LeaseCheckpoint } from '../../../server/lease/lessor.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
-import { LeaseClock } from '../../../server/node/lease-clock.ts';
-import { LeaseKeeper } from '../../../server/node/lease-keeper.ts';
+import { LeaseClock } from '../../../server/node/lease/lease-clock.ts';
+import { LeaseKeeper } from '../../../server/node/lease/lease-keeper.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 

@@ -4,6 +4,7 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { SnapshotKeeper } from '../../../server/node/duties/snapshot-keeper.ts';
 import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
@@ -11,7 +12,6 @@ import {
   LONE_CATCHUP_ENTRIES,
   STREAMED_LOG_BYTES_MAX,
 } from '../../../server/node/limits.ts';
-import { SnapshotKeeper } from '../../../server/node/snapshot-keeper.ts';
 import { ENTRY_MEMORY_BYTES } from '../../../server/raft/limits.ts';
 import { MemoryLog } from '../../../server/raft/memory-log.ts';
 import { RawNode } from '../../../server/raft/raw-node.ts';

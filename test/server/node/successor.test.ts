@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { readStatus } from '../../../server/cluster/member-status.ts';
-import { chooseSuccessor } from '../../../server/node/successor.ts';
+import { chooseSuccessor } from '../../../server/node/duties/successor.ts';
 
 const FIT = { fitness: 'fit', priority: 0, isCurrent: true, lagCount: 0 };
 const [slow, short, damaged, unavailable] = ['slow', 'short', 'damaged', 'unavailable'].map(

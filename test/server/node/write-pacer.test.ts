@@ -5,8 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeLeaseGrantRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
-import { WatchLag } from '../../../server/mvcc/watch-lag.ts';
-import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
+import { WatchLag } from '../../../server/mvcc/watch/watch-lag.ts';
 import {
   BACKGROUND_SLICE_MS,
   PACED_SMALL_WRITES_MIN,
@@ -14,6 +13,7 @@ import {
   PACED_WRITES_MAX,
   PACING_MS,
 } from '../../../server/node/limits.ts';
+import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import { WritePacer } from '../../../server/node/write-pacer.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';

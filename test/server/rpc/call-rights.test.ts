@@ -40,11 +40,11 @@ import {
 import { createClusterService } from '../../../server/rpc/cluster-service.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { createLeaseService } from '../../../server/rpc/lease-service.ts';
+import { createElectionService } from '../../../server/rpc/locks/election-service.ts';
+import { LocalStore } from '../../../server/rpc/locks/local-store.ts';
+import { createLockService } from '../../../server/rpc/locks/lock-service.ts';
+import { Places } from '../../../server/rpc/locks/places.ts';
 import { createMaintenanceService } from '../../../server/rpc/maintenance-service.ts';
-import { createElectionService } from '../../../server/rpc/queue/election-service.ts';
-import { LocalStore } from '../../../server/rpc/queue/local-store.ts';
-import { createLockService } from '../../../server/rpc/queue/lock-service.ts';
-import { Places } from '../../../server/rpc/queue/places.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';
 import { NO_PASSWORD, permissionOf } from '../../support/auth-harness.ts';
 import { callStream, callUnary, endOf, openBidi } from '../../support/fake-call.ts';

@@ -17,7 +17,7 @@ import {
   encodeLeaseTimeToLiveRequest,
   encodePutRequest,
 } from '../../../lib/proto/gen/rpc.ts';
-import { LeaseAccess } from '../../../server/node/lease-access.ts';
+import { LeaseAccess } from '../../../server/node/lease/lease-access.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { createLeaseService, type LeaseKeeping } from '../../../server/rpc/lease-service.ts';
 import { putOf } from '../../support/apply-harness.ts';

@@ -12,7 +12,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { createRangeRequest, encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { listen } from '../../../server/listen/listen.ts';
-import { KvReader } from '../../../server/node/kv-reader.ts';
+import { KvReader } from '../../../server/node/read/kv-reader.ts';
 import { SlowRequests } from '../../../server/node/slow-requests.ts';
 import { GrpcServer } from '../../../server/rpc/grpc/grpc-server.ts';
 import type { BidiCall } from '../../../server/rpc/grpc/types.ts';

@@ -18,7 +18,7 @@ import {
   encodeRangeRequest,
   encodeWatchRequest,
 } from '../../../lib/proto/gen/rpc.ts';
-import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
+import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { authenticate } from '../../../server/rpc/authenticate.ts';
 import { createGate } from '../../../server/rpc/gate.ts';

@@ -11,7 +11,7 @@ import { RangeJob } from '../../../server/apply/range-job.ts';
 import { readTxn } from '../../../server/apply/txn.ts';
 import { TxnJob } from '../../../server/apply/txn-job.ts';
 import { unload } from '../../../server/apply/unload.ts';
-import type { ReadJob } from '../../../server/node/sliced-reads.ts';
+import type { ReadJob } from '../../../server/node/read/sliced-reads.ts';
 import { encodeMessage } from '../../../server/rpc/grpc/server-call.ts';
 import type { BidiCall, MessageEncoder } from '../../../server/rpc/grpc/types.ts';
 import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';

@@ -4,7 +4,7 @@
 
 import { expect, it } from 'vitest';
 import { decodeWatchResponse } from '../../../lib/proto/gen/rpc.ts';
-import { WatchEvent, type WatchResponse } from '../../../server/mvcc/watch-types.ts';
+import { WatchEvent, type WatchResponse } from '../../../server/mvcc/watch/watch-types.ts';
 import type { BidiCall } from '../../../server/rpc/grpc/types.ts';
 import { EVENTS_PER_PIECE } from '../../../server/rpc/limits.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';

@@ -14,7 +14,7 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '../../../lib/proto/gen/rpc.ts';
-import { CatchUpJob } from '../../../server/node/catch-up-job.ts';
+import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { WATCH_RESPONSES_UNREAD_MAX } from '../../../server/rpc/limits.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';

@@ -5,7 +5,7 @@
 import { readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { SnapshotKeeper } from '../../../server/node/snapshot-keeper.ts';
+import { SnapshotKeeper } from '../../../server/node/duties/snapshot-keeper.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { LogSpill } from '../../../server/storage/log-spill.ts';
 import { RaftCluster } from '../raft/cluster.ts';

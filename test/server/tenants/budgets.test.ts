@@ -12,9 +12,9 @@ import { Passwords } from '../../../server/identity/passwords.ts';
 import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
 import { WaitingCalls } from '../../../server/identity/waiting-calls.ts';
 import { ConnectionShare } from '../../../server/member/sockets/connection-share.ts';
-import { SlicedReads } from '../../../server/node/sliced-reads.ts';
+import { SlicedReads } from '../../../server/node/read/sliced-reads.ts';
 import { DecompressQueue } from '../../../server/rpc/grpc/decompress-queue.ts';
-import { Places } from '../../../server/rpc/queue/places.ts';
+import { Places } from '../../../server/rpc/locks/places.ts';
 import { FairScheduler } from '../../../server/rpc/tenants/fair-scheduler.ts';
 import {
   ACTIVE_MS,
