@@ -52,6 +52,8 @@ const VARIANTS: readonly (readonly [string, Values])[] = [
   ['a long name', { fullnameOverride: 'a'.repeat(50) }],
   ['no members', { replicas: 0 }],
   ['paused', { paused: true }],
+  ['an open client port', { tls: { client: { enabled: false } } }],
+  ['plain text by default', { tls: { default: 'PlainText' } }],
   ...sampleSpecs(),
 ];
 
@@ -71,7 +73,8 @@ describe.each(VARIANTS)('with %s', (_name, values) => {
   it('has notes and a test that name its Service', () => {
     const { name } = clusterOf(objects).metadata;
     const test = objects.find(({ metadata }) => metadata.annotations?.['helm.sh/hook'] === 'test');
-    const scheme = values.tls?.client === undefined ? 'http' : 'https';
+    const isPlain = values.tls?.client?.enabled === false || values.tls?.default === 'PlainText';
+    const scheme = isPlain ? 'http' : 'https';
     expect(renderNotes(chart, RELEASE, values)).toContain(
       `${scheme}://${clientServiceName(name)}.team-a.svc:2379`,
     );
@@ -84,7 +87,7 @@ describe('helm test', () => {
   const podOf = (values: Values) => render(values).find(({ kind }) => kind === 'Pod').spec;
 
   it.each([
-    [undefined, undefined, 'root'],
+    [undefined, 'main-client-tls', undefined],
     [{ auto: true, enabled: false }, undefined, 'root'],
     [{ auto: true }, 'main-client-tls', undefined],
     [{ certManager: { issuerRef: { name: 'ca' } } }, 'main-client-tls', undefined],

@@ -35,7 +35,7 @@ export async function runLifecycle(stage: Stage): Promise<void> {
       apiVersion: 'etcd-ts.io/v1alpha1',
       kind: 'EtcdCluster',
       metadata: { name: 'main' },
-      spec: { replicas: 1, storage: { size: '1Gi' } },
+      spec: { replicas: 1, storage: { size: '1Gi' }, tls: { default: 'PlainText' } },
     });
     return await timed(() => becomesReady(kube, 1));
   });

@@ -101,17 +101,26 @@ async function mirror(site: Site, go: string): Promise<void> {
   const old = await startGo(site, go);
   const machine = await site.machine(5);
   await machine.sh('cat >> /etc/hosts', '10.0.0.1 old\n127.0.0.1 main-client.default.svc\n');
-  await machine.type('etcd');
+  // One self-signed certificate stands for the three files of the Secret.
+  await machine.sh(`openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN=root \\
+  -addext subjectAltName=DNS:main-client.default.svc && cp tls.crt ca.crt`);
+  const url = 'https://main-client.default.svc:2379';
+  await machine.type(`etcd --listen-client-urls https://127.0.0.1:2379 --advertise-client-urls ${url} \\
+  --cert-file tls.crt --key-file tls.key --trusted-ca-file ca.crt`);
+  const ctl = `etcdctl --endpoints ${url} --cacert ca.crt --cert tls.crt --key tls.key`;
   const hasAllKeys = async (): Promise<void> => {
     await old.check();
     await old.stopWriting();
-    const digest = "etcdctl get --prefix '' | sha256sum";
+    const digest = "get --prefix '' | sha256sum";
     await until(
       'the copy',
-      async () => (await machine.sh(digest)) === (await old.first.sh(digest)),
+      async () =>
+        (await machine.sh(`${ctl} ${digest}`)) === (await old.first.sh(`etcdctl ${digest}`)),
     );
   };
   // It keeps its terminal.
-  await machine.follow(MIRROR.copy, hasAllKeys, { 'svc:2379': 'svc:2379 &' });
-  await machine.follow(MIRROR.count, /("Count" : [1-9]\d*\n).*\1/s);
+  await machine.follow(MIRROR.copy, hasAllKeys, { 'key=tls.key': 'key=tls.key &' });
+  await machine.follow(MIRROR.count, /("Count" : [1-9]\d*\n).*\1/s, {
+    'kubectl etcd-ts run main --': ctl,
+  });
 }

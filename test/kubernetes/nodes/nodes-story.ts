@@ -119,7 +119,7 @@ async function checkNames({ kube, kubectl }: Story): Promise<string> {
   const [pod = {}] = await podsOf(kube, 'main');
   const name = nameOf(pod);
   const etcdctl = (endpoint: string, ...args: readonly string[]): Promise<string> =>
-    kubectl.run('exec', name, '--', 'etcdctl', `--endpoints=http://${endpoint}:2379`, ...args);
+    kubectl.run('exec', name, '--', 'etcdctl', `--endpoints=https://${endpoint}:2379`, ...args);
   equal((await etcdctl('main-client', 'put', 'kept', 'value')).trim(), 'OK');
   const host = `${name}.main-peers.default.svc.cluster.local`;
   equal((await etcdctl(host, 'get', 'kept', '--print-value-only')).trim(), 'value');

@@ -5,10 +5,11 @@ import { randomBytes } from 'node:crypto';
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { seconds, until } from '../../support/until.ts';
 import { shellBlocks } from './examples.ts';
+import { PLAIN_TEXT } from './features.ts';
 import { connect, endpointsOf } from './traffic.ts';
 import { ours, STEP_MS, type Workspace } from './workspace.ts';
 
-const ONE = { replicas: 1, storage: { size: '1Gi' } };
+const ONE = { replicas: 1, storage: { size: '1Gi' }, tls: PLAIN_TEXT };
 const AUTH = { enabled: true, rootSecretRef: { name: 'etcd-root' } };
 
 /** Also restores the last time that the status shows from before a restore in place. */

@@ -10,6 +10,8 @@ import type { Access } from './traffic.ts';
 import type { Workspace } from './workspace.ts';
 
 const PASSWORD = 'pässword with "quotes" and $igns';
+/** The spec.tls of a cluster whose test calls it without certificates. */
+export const PLAIN_TEXT = { default: 'PlainText' };
 const IDENTITIES = { name: 'age-keys' };
 const RESOURCES = {
   requests: { cpu: '20m', memory: '128Mi' },
@@ -72,7 +74,7 @@ export class Features {
       replicas: 1,
       storage: { size: '1Gi' },
       ...(auth === 'none' ? {} : { auth: { enabled: true, ...root } }),
-      ...(tls === 'none' ? {} : { tls: { client: port, peer: port } }),
+      tls: tls === 'none' ? PLAIN_TEXT : { client: port, peer: port },
       ...(age ? { backupPods: { identitySecretRef: IDENTITIES } } : {}),
       ...(quota ? { resources: RESOURCES } : {}),
     };

@@ -8,6 +8,7 @@ import { Pods } from '../../support/pods.ts';
 import { seconds, until } from '../../support/until.ts';
 import { signal } from '../nodes/containers.ts';
 import { awaitArchived } from './apply-example.ts';
+import { PLAIN_TEXT } from './features.ts';
 import { checkKeys, connect, endpointsOf, Traffic } from './traffic.ts';
 import { nameOf, ours, STEP_MS, type Workspace } from './workspace.ts';
 
@@ -17,6 +18,7 @@ const WRITERS = 32;
 const PATIENT = { timeoutMs: STEP_MS };
 /** Too small for a second cycle, unless each compaction gives its history back. */
 const SIZED = {
+  tls: PLAIN_TEXT,
   storage: { size: '3Gi' },
   options: { quotaBackendBytes: '2500Mi' },
   resources: { limits: { memory: '1Gi' } },

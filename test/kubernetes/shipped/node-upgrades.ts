@@ -4,6 +4,7 @@ import { deepStrictEqual, match } from 'node:assert';
 import { setTimeout as pause } from 'node:timers/promises';
 import { block } from '../../docs/blocks.ts';
 import { until } from '../../support/until.ts';
+import { PLAIN_TEXT } from './features.ts';
 import { checkKeys, Traffic } from './traffic.ts';
 import { nameOf, ours, STEP_MS, type Workspace } from './workspace.ts';
 
@@ -14,7 +15,7 @@ const UNHEALTHY_AFTER_SECONDS = 60;
 
 export async function runNodeUpgrades(space: Workspace): Promise<string> {
   const replacement = { unhealthyAfter: `${UNHEALTHY_AFTER_SECONDS}s` };
-  await space.create(ours('EtcdCluster', 'main', { replicas: 3, replacement }));
+  await space.create(ours('EtcdCluster', 'main', { replicas: 3, replacement, tls: PLAIN_TEXT }));
   await space.ready('main');
   // A drain refuses the Pods without a controller that other procedures have left.
   for (const { metadata } of await space.rig.kube.list('/api/v1/pods')) {

@@ -1,6 +1,7 @@
 // The procedures and faults that run on the nodes beside examples and life cycles.
 
 import { EARLIER_RELEASES } from '../../support/releases.ts';
+import { runClosed, runStaysOpen } from './closed.ts';
 import { runApisix, runMilvus } from './consumers/chart-values.ts';
 import { runHyperShift } from './consumers/hypershift.ts';
 import { runKamaji } from './consumers/kamaji.ts';
@@ -46,6 +47,7 @@ export const PROCEDURES: readonly Job[] = [
     title: 'switched on, rotated, and restored across the rotation',
     run: runEncryption,
   },
+  { name: 'closed', title: 'is the cluster of the README, on both ports', run: runClosed },
   { name: 'used-volumes', title: 'are refused and left unchanged', run: runUsedVolumes },
   { name: 'limit-range', title: 'admits backups and restores', run: runLimitRange },
   { name: 'strict-namespace', title: 'admits every Pod of ours', run: runStrictNamespace },
@@ -89,6 +91,7 @@ export const PROCEDURES: readonly Job[] = [
   ...MANUAL_JOBS,
   { name: 'large-store', title: 'needs no maintenance', run: runLargeStore, isAlone: true },
   { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
+  { name: 'stays-open', title: 'after an upgrade from 0.7.0', run: runStaysOpen, isAlone: true },
   // A rollback names an image tag, which only a plain version has.
   ...EARLIER_RELEASES.filter((release) => !release.includes('-')).map(
     (release): Job => ({
