@@ -2,6 +2,7 @@
 // with etcd in its PATH. It needs no shell or hook, since etcd transfers leadership itself on
 // shutdown.
 
+import { RELEASE } from '../../lib/base/release.ts';
 import { fingerprint } from '../api/hash.ts';
 import type { Container, EnvVar, PassedOn, Pod, PodSpec } from '../api/kube-objects.ts';
 import {
@@ -36,7 +37,7 @@ import { quotaModeEnv } from './quota-mode.ts';
 import { hashedSchedulingOf, schedulingOf } from './scheduling.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
 import { takeoverEnv } from './takeover.ts';
-import { tenancyEnv } from './tenancy.ts';
+import { END_STREAMS_VARIABLE, tenancyEnv } from './tenancy.ts';
 import { etcdctlEnv, tlsMounts, tlsVolumes } from './tls-files.ts';
 
 /** Fields that are copied from spec.pod unchanged. */
@@ -79,8 +80,6 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
   const lastWords = isAudited
     ? {}
     : ({ terminationMessagePolicy: 'FallbackToLogsOnError' } as const);
-  // Nor is this. Go etcd would log the variable as unknown.
-  const env = [...(isOurImage(image) ? etcdctlEnv(context) : []), ...etcd.env];
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -108,10 +107,18 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
     },
     spec: {
       ...spec,
-      containers: [{ ...etcd, ...lastWords, env }, ...sidecars],
+      containers: [{ ...etcd, ...lastWords, env: envOf(context, etcd) }, ...sidecars],
       ...schedulingOf(context, request.outgoing ?? []),
     },
   };
+}
+
+/** Follows the image, since members log unknown variables. It is not in the fingerprint. */
+function envOf(context: ClusterContext, { image, env }: Container): readonly EnvVar[] {
+  if (!isOurImage(image)) return env;
+  const isCurrent = image.includes(`:v${RELEASE}`);
+  const known = env.filter(({ name }) => !isCurrent || name !== END_STREAMS_VARIABLE);
+  return [...etcdctlEnv(context), ...known];
 }
 
 /**

@@ -7,7 +7,7 @@ import type { StringMap } from '../api/meta.ts';
 import type { ClusterContext } from './context.ts';
 
 /** A pinned image of 0.7.0 needs it to end the watches of a user who loses access. */
-const END_STREAMS_VARIABLE = 'ETCD_AUTH_END_REVOKED_STREAMS';
+export const END_STREAMS_VARIABLE = 'ETCD_AUTH_END_REVOKED_STREAMS';
 
 export function tenancyEnv({ spec, endsStreamsByDefault }: ClusterContext): readonly EnvVar[] {
   const { enabled = false, rules = [], whenFull } = spec.audit ?? {};

@@ -90,12 +90,17 @@ export function readEnvironment(
 export function variablesOf(environment: Environment): readonly IgnoredSetting[] {
   const known = new Set([...ACCEPTED_FLAGS.keys()].map(environmentName));
   return Object.entries(environment)
-    .filter(([name]) => name.startsWith('ETCD_') && !BITNAMI_VARIABLES.includes(name))
+    .filter(([name]) => isSetting(name) && !BITNAMI_VARIABLES.includes(name))
     .map(([written, text = '']) => ({
       written,
       text,
       reason: known.has(written) ? 'replaced' : 'unknown',
     }));
+}
+
+/** Variables that begin with ETCD_TS_ are for our launchers and tools. */
+function isSetting(name: string): boolean {
+  return name.startsWith('ETCD_') && !name.startsWith('ETCD_TS_');
 }
 
 /** Warns about unknown variables. Returns an error if a command-line flag shadows a variable. */
@@ -107,7 +112,7 @@ function noteOthers(
 ): ConfigError | undefined {
   const shadowed = new Set([...given.keys()].map(environmentName));
   for (const [key, value] of Object.entries(environment)) {
-    if (!key.startsWith('ETCD_') || used.has(key)) continue;
+    if (!isSetting(key) || used.has(key)) continue;
     if (shadowed.has(key)) {
       notes.push({ level: 'fatal', message: CONFLICT, fields: { 'environment-variable': key } });
       return new ConfigError(CONFLICT);

@@ -127,6 +127,26 @@ it('comes in as root when its own user has another password, and puts that right
   expect(await canLogIn(OPERATOR.user, 'own')).toBe(true);
 });
 
+it.each([
+  ['this operator', (user) => make({ call: 'userAdd', user }), ['userPassword']],
+  ['release 0.7.0', addWithoutPassword, ['userDelete', 'userAdd']],
+])('gives a password to a user that %s added for a certificate', async (name, add, expected) => {
+  const account = { user: name, role: name, secret: `db/${name}` };
+  await add(name);
+  passwords.set(account.secret, { user: name, password: 'late' });
+  expect([await canLogIn(name, ''), await canLogIn(name, 'late')]).toEqual([false, false]);
+  const calls = callsFor(account, (await look([account])).accounts.get(name));
+  expect(calls.map(({ call }) => call)).toEqual([...expected, 'roleAdd', 'userGrantRole']);
+  await make(...calls);
+  expect(await canLogIn(name, 'late')).toBe(true);
+});
+
+async function addWithoutPassword(user: string): Promise<void> {
+  const credentials = passwords.get('db/own');
+  const client = new EtcdClient({ endpoints: [server.endpoint], credentials, ...PATIENT });
+  await client.auth.userAdd(user, undefined).finally(() => client.close());
+}
+
 it('tells that members ask for a user when it is nobody there', async () => {
   const login = { cluster: 'db/main', urls: [endpoint.url], secrets: [], isCertified: false };
   const nobody = new EtcdMembers();

@@ -359,6 +359,10 @@ describe('environment', () => {
     expect(notes[0]?.message).toBe('cannot set special environment variable');
   });
 
+  it('says nothing about the variables of our own tools', () => {
+    expect(load([], { environment: { ETCD_TS_MEMBER_TLS: '/tls' } }).notes).toEqual(load([]).notes);
+  });
+
   it('suggests the variable or command that was meant', () => {
     expect(load([], { environment: { ETCD_DATADIR: 'x' } }).notes).toContainEqual({
       level: 'warn',
