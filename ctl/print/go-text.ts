@@ -1,8 +1,12 @@
 // Formats values as Go does: quoted strings, hexadecimal IDs and human-readable sizes.
-import { maybeUtf8Text } from '../../lib/base/bytes.ts';
+import { isUtf8 } from 'node:buffer';
 
-/** What Go calls printable: letters, marks, numbers, punctuation, symbols, and the plain space. */
-const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
+/** Go prints letters, marks, numbers, punctuation, symbols and the plain space as they are. */
+const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]|["\\]/gu;
+
+/** In Latin-1: bytes with the shape of a UTF-8 character, or one that is not plain ASCII. */
+const SPECIAL_BYTES =
+  /[\xc0-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf7][\x80-\xbf]{3}|[^ !#-[\]-~]/g;
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\x07': '\\a',
@@ -18,37 +22,25 @@ const ESCAPES: Readonly<Record<string, string>> = {
 
 /** Go's %q. Bytes that are not UTF-8 are written as \xNN. */
 export function quoted(text: string | Uint8Array): string {
-  if (typeof text === 'string') return `"${[...text].map(escaped).join('')}"`;
-  const whole = maybeUtf8Text(text);
-  return whole === undefined ? quotedBytes(text) : quoted(whole);
+  if (typeof text === 'string') return `"${text.replace(UNPRINTABLE, escaped)}"`;
+  const bytes = Buffer.from(text.buffer, text.byteOffset, text.length);
+  if (isUtf8(bytes)) return quoted(bytes.toString());
+  return `"${bytes.toString('latin1').replace(SPECIAL_BYTES, escapedBytes)}"`;
 }
 
 function escaped(char: string): string {
   const known = ESCAPES[char];
   if (known !== undefined) return known;
-  if (PRINTABLE.test(char)) return char;
   const code = char.codePointAt(0) ?? 0;
   if (code < 0x20 || code === 0x7f) return `\\x${hex(code, 2)}`;
   return code > 0xffff ? `\\U${hex(code, 8)}` : `\\u${hex(code, 4)}`;
 }
 
-/** Splits at the bytes that do not belong to a character. */
-function quotedBytes(bytes: Uint8Array): string {
-  let text = '';
-  let i = 0;
-  while (i < bytes.length) {
-    const length = [1, 2, 3, 4].find(
-      (n) => i + n <= bytes.length && maybeUtf8Text(bytes.subarray(i, i + n)) !== undefined,
-    );
-    if (length === undefined) {
-      text += `\\x${hex(bytes[i] ?? 0, 2)}`;
-      i++;
-    } else {
-      text += escaped(Buffer.from(bytes.subarray(i, i + length)).toString());
-      i += length;
-    }
-  }
-  return `"${text}"`;
+function escapedBytes(latin1: string): string {
+  if (latin1.length === 1) return ESCAPES[latin1] ?? `\\x${hex(latin1.charCodeAt(0), 2)}`;
+  const bytes = Buffer.from(latin1, 'latin1');
+  if (isUtf8(bytes)) return bytes.toString().replace(UNPRINTABLE, escaped);
+  return [...latin1].map(escapedBytes).join('');
 }
 
 /** Go's %x of a uint64. */

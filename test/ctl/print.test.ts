@@ -11,6 +11,10 @@ describe('texts', () => {
     expect(quoted('äλ🙂')).toBe('"äλ🙂"');
     expect(quoted('\u200b\u00a0')).toBe('"\\u200b\\u00a0"');
     expect(quoted(new Uint8Array([0xff, 0x61, 0xc3, 0xa4, 0xc3]))).toBe('"\\xffaä\\xc3"');
+    // An overlong form, a surrogate, a byte order mark, and ASCII that needs escapes.
+    expect(quoted(Buffer.from('c080eda080efbbbff09f9982225c0a7f5b5d', 'hex'))).toBe(
+      '"\\xc0\\x80\\xed\\xa0\\x80\\ufeff🙂\\"\\\\\\n\\x7f[]"',
+    );
   });
 
   it('of ids and sizes are those of etcd', () => {
