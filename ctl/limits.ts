@@ -47,3 +47,6 @@ export const LOADED_CORE_FRACTION = 0.1;
 
 /** With its log and the store's threads, a flood of writes takes up to six times its `TIME`. */
 export const UNEXPLAINED_TIME_FACTOR = 8;
+
+/** A snapshot comes in parts of 32 KiB, and each write costs a trip to the thread pool. */
+export const SNAPSHOT_WRITE_BYTES: number = 1024 * 1024;

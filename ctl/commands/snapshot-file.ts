@@ -8,6 +8,7 @@ import { equalBytes } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile } from '../../lib/process/durable-files.ts';
+import { SNAPSHOT_WRITE_BYTES } from '../limits.ts';
 import { openPartFile } from '../part-file.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
@@ -55,19 +56,27 @@ async function copyParts(
   let version = '';
   let sizeBytes = 0;
   let tail: Uint8Array = new Uint8Array();
+  let parts: Uint8Array[] = [];
+  let writtenBytes = 0;
+  const write = async (): Promise<void> => {
+    const held = Buffer.concat([tail, ...parts]);
+    // Unlike `write`, this cannot succeed with only some of the bytes written.
+    const written = file.appendFile(held.subarray(tail.length));
+    // The hash covers all but the last bytes, whichever parts they come in.
+    const cut = Math.max(held.length - SHA256_BYTES, 0);
+    hash.update(held.subarray(0, cut));
+    [tail, parts, writtenBytes] = [held.subarray(cut), [], sizeBytes];
+    await written;
+  };
   for await (const part of client.maintenance.snapshot(how.timeout)) {
     if (sizeBytes === 0) how.progress.expect(part.blob.length + Number(part.remainingBytes));
     how.progress.add(part.blob.length);
     version = version === '' ? part.version : version;
     sizeBytes += part.blob.length;
-    // Unlike `write`, this cannot succeed with only some of the bytes written.
-    await file.appendFile(part.blob);
-    // The hash covers all but the last bytes, whichever parts they come in.
-    const held = Buffer.concat([tail, part.blob]);
-    const cut = Math.max(held.length - SHA256_BYTES, 0);
-    hash.update(held.subarray(0, cut));
-    tail = held.subarray(cut);
+    parts.push(part.blob);
+    if (sizeBytes - writtenBytes >= SNAPSHOT_WRITE_BYTES) await write();
   }
+  await write();
   if (sizeBytes % SECTOR_BYTES !== SHA256_BYTES) {
     throw new ExitError(Exit.interrupted, `sha256 checksum not found [bytes: ${sizeBytes}]`);
   }
