@@ -1,4 +1,4 @@
-// Builds the CommonJS bundles for bin/etcd, bin/etcdctl and the npm package. Loading a few files
+// Builds the CommonJS bundles for the launchers in bin/ and the npm package. Loading a few files
 // synchronously takes far less time and memory than loading hundreds of modules.
 
 import { resolve } from 'node:path';
@@ -30,6 +30,12 @@ export const ADDON_ENTRY: Entries = { 'build-addon': 'scripts/build-own-addon.ts
 export const ETCDCTL_ENTRIES: Entries = {
   etcdctl: 'ctl/etcdctl.ts',
   'etcdctl-cached': 'ctl/etcdctl-cached.ts',
+};
+
+/** For the checkout and the image. The npm package has etcdutl among its tools. */
+export const ETCDUTL_ENTRIES: Entries = {
+  etcdutl: 'ctl/etcdutl.ts',
+  'etcdutl-cached': 'ctl/etcdutl-cached.ts',
 };
 
 export const TOOL_ENTRIES: Entries = {

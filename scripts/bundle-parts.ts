@@ -8,6 +8,7 @@ import {
   ADDON_ENTRY,
   bundleCommonJs,
   ETCDCTL_ENTRIES,
+  ETCDUTL_ENTRIES,
   PRECOMPILED_SERVER_ENTRIES,
   WORKER_ENTRIES,
 } from './bundle-commonjs.ts';
@@ -28,7 +29,7 @@ for (const module of ['lib/bucket/s3-bucket', 'lib/bucket/azure-bucket', 'lib/ag
 }
 await bundleConsole(root);
 
-// The entry points of bin/etcd and bin/etcdctl. Bundling them separately produces fewer files.
+// The entry points of the launchers in bin/. Bundling them separately produces fewer files.
 const directory = join(root, 'dist/bundle');
 rmSync(directory, { recursive: true, force: true });
 await bundleCommonJs(WORKER_ENTRIES, { directory, minify: false });
@@ -36,6 +37,7 @@ await bundleCommonJs(PRECOMPILED_SERVER_ENTRIES, { directory, minify: false });
 precompileServer(process.execPath, directory, directory);
 await bundleCommonJs(ADDON_ENTRY, { directory, minify: false });
 await bundleCommonJs(ETCDCTL_ENTRIES, { directory, minify: true });
+await bundleCommonJs(ETCDUTL_ENTRIES, { directory, minify: true });
 
 // The image, and a checkout installed with --omit=dev, have no development dependencies.
 const installed = new Set(productionPackages(lockedPackages(root)));

@@ -57,7 +57,7 @@ const CERTIFICATES = 'usr/share/ca-certificates/mozilla';
 export const PROGRAMS: Readonly<Record<string, string>> = {
   etcd: 'bundle/etcd.cjs',
   etcdctl: 'ctl/etcdctl.js',
-  etcdutl: 'ctl/etcdutl.js',
+  etcdutl: 'bundle/etcdutl.cjs',
   'etcd-ts-backup': 'ctl/etcd-ts-backup.js',
   'etcd-ts-operator': 'operator/cli/main.js',
   'kubectl-etcd_ts': 'operator/kubectl/kubectl-etcd-ts.js',
