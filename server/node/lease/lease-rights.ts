@@ -33,7 +33,7 @@ export class LeaseRights {
     this.#work = new LongWork(deps, BACKGROUND_SLICE_MS);
   }
 
-  /** Calls back with the error, or undefined if allowed. Synchronous when there are few keys. */
+  /** Calls back with the error, or undefined if allowed. Synchronous for a lease of few keys. */
   check(
     identity: Identity | undefined,
     leases: readonly bigint[],
@@ -45,7 +45,8 @@ export class LeaseRights {
       return;
     }
     const steps = this.#checkInSteps(identity, leases, right);
-    runSteps(this.#work, steps, (refusal) => done(refusal ?? undefined), { owner: identity?.name });
+    const order = { owner: identity?.name, isUrgent: leases.length <= 1 };
+    runSteps(this.#work, steps, (refusal) => done(refusal ?? undefined), order);
   }
 
   *#checkInSteps(

@@ -4,12 +4,16 @@ import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { LongJob, LongWork } from '../../../lib/process/long-work.ts';
 import type { Steps } from '../../apply/apply-job.ts';
 
-/** The first step is taken at once, so that work of one step never waits for long work. */
+export interface StepsOrder extends Pick<LongJob, 'owner' | 'payer'> {
+  /** The first step is taken at once, so that work of one step never waits for other jobs. */
+  readonly isUrgent?: boolean;
+}
+
 export function runSteps<T>(
   work: LongWork,
   steps: Steps<T>,
   done: (result: T | EtcdError) => void,
-  { owner, payer }: Pick<LongJob, 'owner' | 'payer'> = {},
+  { owner, payer, isUrgent = false }: StepsOrder = {},
 ): void {
   let result: T | EtcdError;
   const step = (): boolean => {
@@ -26,6 +30,6 @@ export function runSteps<T>(
   const afterSlice = (hasMore: boolean): void => {
     if (!hasMore) done(result);
   };
-  if (step()) work.run({ owner, payer, step, afterSlice });
+  if (!isUrgent || step()) work.run({ owner, payer, step, afterSlice });
   else afterSlice(false);
 }

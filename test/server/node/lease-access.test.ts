@@ -322,6 +322,18 @@ describe('looks', () => {
     expect(results[1]).toMatchObject({ code: 'leaseNotFound' });
   });
 
+  it('of all leases share one slice in a turn, from their first step on', () => {
+    keeper.promote();
+    lessor.grant(1n, 10);
+    let count = 0;
+    time.lookMs = BACKGROUND_SLICE_MS;
+    for (let i = 0; i < 30; i++) access.list(() => count++);
+    time.turn();
+    expect(count).toBeLessThanOrEqual(2);
+    time.settle();
+    expect(count).toBe(30);
+  });
+
   it('list by the time that is left', () => {
     keeper.promote();
     lessor.grant(1n, 60);
