@@ -65,7 +65,7 @@ class BusyMember {
 
 describe('on a whole node', () => {
   it.each([
-    ['large writes', 1, POD],
+    ['large writes', 100, POD],
     ['small writes with many watchers', 1000, 'v'],
   ])('watchers that fell behind catch up beside %s', (_name, watcherCount, value) => {
     const member = new BusyMember();
