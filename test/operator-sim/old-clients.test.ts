@@ -8,7 +8,8 @@ import { ANNOTATION_ROTATE_CA } from '../../operator/api/labels.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';
 
-const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 
 function run(world: World, rounds = 60): void {
   for (let round = 0; round < rounds; round++) {
@@ -79,7 +80,10 @@ it('ends after 28 days, with a warning that names the client', () => {
 
 it('ends before the old CA expires', () => {
   const { world, state } = held();
-  world.files.authoritiesEndMs = world.nowMs + DAY_MS;
+  world.files.authoritiesEndMs = world.nowMs + 2 * HOUR_MS;
+  run(world);
+  expect(state()).toEqual(WORKS);
+  world.pass(HOUR_MS / 2);
   run(world);
   expect(state()).toEqual(ENDED);
 });
@@ -87,7 +91,7 @@ it('ends before the old CA expires', () => {
 it("renews the members' certificate before it expires", () => {
   const { world, state } = held();
   const server = world.api.secrets.get('main-server-tls');
-  world.api.secrets.set('main-server-tls', { ...server, notAfterMs: world.nowMs + DAY_MS });
+  world.api.secrets.set('main-server-tls', { ...server, notAfterMs: world.nowMs + HOUR_MS });
   run(world);
   expect(state()).toEqual({ verifies: false, isTrusted: true });
 });

@@ -214,4 +214,4 @@ export const CLIENTS_NAMED_MAX = 5;
 export const OLD_CLIENTS_WAIT_MS_MAX: number = 28 * 86_400_000;
 
 /** That wait also ends this long before the old CA or the members' old certificate expires. */
-export const OLD_CLIENTS_MARGIN_MS = 86_400_000;
+export const OLD_CLIENTS_MARGIN_MS = 3_600_000;
