@@ -5,6 +5,7 @@ import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
 import { encryptionOf, tlsSecretNames, wantedEncryption } from '../api/tls.ts';
 import { fingerprintsOf, type Inspected, inspect, signerOf } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
+import type { ObservedSecret } from '../model/secrets.ts';
 import type {
   GivenPassword,
   SecretWrite,
@@ -62,17 +63,18 @@ export class UserSecretStore {
       return seen;
     }
     const { api, secrets } = this.#parts;
-    const name = tlsSecretNames(cluster.metadata.name).server;
-    const server = await secrets.look({ namespace, name }, cluster.metadata.uid, signal);
-    const issuer = await this.#issuerOf(user, cluster, signal);
-    if (cluster.spec.tls?.client?.certManager === undefined) return { ...seen, server, issuer };
-    const place = { namespace, name: userRequestName(user) };
-    return {
-      ...seen,
-      server,
-      issuer,
-      request: await new CertManager(api).look(place, uid, signal),
+    const names = tlsSecretNames(cluster.metadata.name);
+    const { secretRef, certManager } = cluster.spec.tls?.client ?? {};
+    const look = (name: string): Promise<ObservedSecret> =>
+      secrets.look({ namespace, name }, cluster.metadata.uid, signal);
+    const tls = {
+      server: await look(names.server),
+      caller: await look(secretRef === undefined ? names.client : names.server),
+      issuer: await this.#issuerOf(user, cluster, signal),
     };
+    if (certManager === undefined) return { ...seen, ...tls };
+    const place = { namespace, name: userRequestName(user) };
+    return { ...seen, ...tls, request: await new CertManager(api).look(place, uid, signal) };
   }
 
   async write(user: EtcdUser, act: SecretWrite, signal: AbortSignal): Promise<void> {

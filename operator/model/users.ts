@@ -70,12 +70,14 @@ export type UserIssuer =
   | { readonly kind: 'issued'; readonly secret: string; readonly certificate: CertificateFacts }
   | { readonly kind: 'none'; readonly problem: string };
 
-/** The Secrets that concern a user. The last three are read only if the client port has TLS. */
+/** The Secrets that concern a user. The last four are read only if the client port has TLS. */
 export interface UserSecrets {
   readonly secret: Unread | UserSecret;
   readonly given?: GivenPassword;
   /** The Secret that members mount for the client port. */
   readonly server?: ObservedSecret;
+  /** The operator's client certificate. In a rotation, users change their CA when it does. */
+  readonly caller?: ObservedSecret;
   readonly issuer?: UserIssuer;
   /** The user's Certificate, with cert-manager. */
   readonly request?: ObservedRequest;

@@ -27,7 +27,7 @@ export function buildUserCertificate(user: EtcdUser): CertificateTemplate {
 
 /**
  * cert-manager issues again when the subject changes. Its serial number therefore follows requests
- * to renew, and `signer`, the CA of the members' certificate, so that a rotation includes users.
+ * to renew, and `signer`, the CA of the operator's own one, so that a rotation includes users.
  */
 export function buildUserRequest(
   user: EtcdUser,

@@ -1,5 +1,6 @@
-// Decides when an EtcdUser's Secret gets other CAs or another certificate. Both follow the Secret
-// that members mount, so they are right in every step of a CA rotation, whoever issues them.
+// Decides when an EtcdUser's Secret gets other CAs or another certificate. It trusts what members
+// trust, and changes its CA when the operator's own client certificate does, so it is right in
+// every step of a CA rotation, whoever issues it.
 import { usesCommonName } from '../../api/auth.ts';
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
@@ -8,7 +9,7 @@ import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
 import { formatTime } from '../../api/time.ts';
 import { encryptionOf, tlsSecretNames } from '../../api/tls.ts';
 import { normal } from '../../model/action.ts';
-import type { CertificateFacts } from '../../model/secrets.ts';
+import type { CertificateFacts, ObservedSecret } from '../../model/secrets.ts';
 import type { KnownUser, SecretWrite, UserAct, UserSecrets } from '../../model/users.ts';
 import { buildUserCertificate, buildUserRequest } from '../../specs/user-certificate.ts';
 import { isDue, isPremature } from '../tls/certificates.ts';
@@ -19,7 +20,7 @@ type Change = Pick<SecretWrite, 'trust' | 'certificate'> & { readonly why?: read
 
 export function changeOfTls(seen: Seen, cluster: EtcdCluster, nowMs: number): Change {
   const { user, secret, issuer } = seen;
-  const server = serverOf(seen);
+  const server = leafIn(seen.server);
   if (server === undefined) return {};
   const trust = tlsSecretNames(cluster.metadata.name).server;
   const why = whyIssue(seen, server, nowMs);
@@ -43,9 +44,9 @@ function whyIssue(seen: Seen, server: Leaf, nowMs: number): string | undefined {
     return undefined;
   }
   if (isDue(secret, nowMs) || isPremature(secret, nowMs)) return 'renewed the certificate';
-  // Members have loaded a new CA for certain only once their own certificate has left the old one.
-  const isEarly =
-    own.signer === server.certificate.signer || cluster?.status?.caRotation?.phase === 'Overlap';
+  // Members have loaded a new CA for certain only once the operator has left the old one.
+  const { signer: current = own.signer } = leafIn(seen.caller)?.certificate ?? {};
+  const isEarly = own.signer === current || cluster?.status?.caRotation?.phase === 'Overlap';
   const isKept = isEarly && server.trusted.includes(own.signer);
   if (own.signer !== signer && !isKept) return 'the new CA renewed the certificate';
   if (issuer.kind === 'issued') {
@@ -59,7 +60,7 @@ function whyIssue(seen: Seen, server: Leaf, nowMs: number): string | undefined {
 export function requestOf(seen: Seen, cluster: EtcdCluster): readonly UserAct[] {
   const { user, request } = seen;
   const issuerRef = cluster.spec.tls?.client?.certManager?.issuerRef;
-  const signer = serverOf(seen)?.certificate.signer;
+  const signer = leafIn(seen.caller)?.certificate.signer;
   if (issuerRef === undefined || signer === undefined) return [];
   const certificate = buildUserRequest(user, issuerRef, signer);
   const { name, annotations } = certificate.metadata;
@@ -120,9 +121,7 @@ function whyNotIssued({ user, issuer, request }: Seen, { spec }: EtcdCluster): s
   return `${issuer.problem}. Either add the key of a CA in its ca.crt as ca.key, or add tls.crt and tls.key ${subject} to the Secret ${userSecretName(user)}`;
 }
 
-function serverOf({ server }: Seen): Leaf | undefined {
-  if (server?.kind !== 'present' || !server.isOwn || server.certificate === undefined) {
-    return undefined;
-  }
-  return { ...server, certificate: server.certificate };
+function leafIn(seen: ObservedSecret | undefined): Leaf | undefined {
+  if (seen?.kind !== 'present' || !seen.isOwn || seen.certificate === undefined) return undefined;
+  return { ...seen, certificate: seen.certificate };
 }

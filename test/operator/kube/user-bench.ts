@@ -97,10 +97,16 @@ export class UserBench {
     this.edit('main-client-ca', filesOf(authority, [authority]), OF_CLUSTER);
   }
 
-  /** Gives members a certificate of `signer`, and these CAs to trust. */
+  /** Gives members and the operator a certificate of `signer`, and these CAs to trust. */
   async setServer(signer: KeyPair, trusted = [signer]): Promise<void> {
     const pair = await sign(signer, { names: ['127.0.0.1'], uses: ['serverAuth', 'clientAuth'] });
     this.edit('main-server-tls', filesOf(pair, trusted), OF_CLUSTER);
+    await this.setCaller(signer, trusted);
+  }
+
+  /** The same for the operator's client certificate. */
+  async setCaller(signer: KeyPair, trusted: readonly KeyPair[]): Promise<void> {
+    this.edit('main-client-tls', filesOf(await sign(signer, {}), trusted), OF_CLUSTER);
   }
 }
 

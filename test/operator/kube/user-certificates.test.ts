@@ -116,7 +116,9 @@ describe.each(Object.entries(SOURCES))('with %s', (_name, source) => {
     await bench.setServer(old, [authority, old]);
     await look();
     await look('Overlap');
-    await bench.setServer(authority, [authority, old]);
+    // Except with secretRef, members keep their certificate until no client has the old CA.
+    if ('secretRef' in source) await bench.setServer(authority, [authority, old]);
+    else await bench.setCaller(authority, [authority, old]);
     await look('Reissue');
     await bench.setServer(authority);
     await look('Retire');
