@@ -10,6 +10,9 @@ spec:
     autoCompactionMode: periodic
     autoCompactionRetention: 1h
   tls:
+    client:
+      # APISIX's chart cannot add a CA to those of the system.
+      enabled: false
     peer:
       auto: true
   auth:
