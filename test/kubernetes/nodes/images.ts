@@ -23,9 +23,9 @@ export const DEBIAN_ETCD = { repository: 'etcd-ts.test/debian-etcd', version: '3
 /** What manifests/samples/sidecar.yaml names; here it only waits. */
 const SIDECAR_IMAGE = 'docker.io/fluent/fluent-bit:3.1';
 
-const ARCHITECTURE: Architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
-const CACHE = join(ROOT, '.cache/image');
-const IMAGE_MS = 600_000;
+export const ARCHITECTURE: Architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
+export const CACHE: string = join(ROOT, '.cache/image');
+export const IMAGE_MS = 600_000;
 const PATH = 'PATH=/usr/local/bin:/usr/bin:/bin';
 
 /**
@@ -55,7 +55,10 @@ export function releaseImage(release: Release): Promise<string> {
   });
 }
 
-async function cachedImage(name: string, make: (output: string) => Promise<void>): Promise<string> {
+export async function cachedImage(
+  name: string,
+  make: (output: string) => Promise<void>,
+): Promise<string> {
   const cached = join(CACHE, `${name}-${ARCHITECTURE}.tar`);
   if (existsSync(cached)) return cached;
   mkdirSync(CACHE, { recursive: true });

@@ -5,6 +5,7 @@ import { runClosed, runStaysOpen } from './closed.ts';
 import { runApisix, runMilvus } from './consumers/chart-values.ts';
 import { runHyperShift } from './consumers/hypershift.ts';
 import { runKamaji } from './consumers/kamaji.ts';
+import { runCoreDns, runPatroni } from './consumers/programs.ts';
 import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runEncryption } from './encryption.ts';
 import { runLargeStore } from './large-store.ts';
@@ -62,6 +63,8 @@ export const PROCEDURES: readonly Job[] = [
   { name: 'hypershift', title: 'gets keys that follow renewals, by its page', run: runHyperShift },
   { name: 'milvus', title: 'gets TLS and a password, by its page', run: runMilvus },
   { name: 'apisix', title: 'gets a password, by its page', run: runApisix },
+  { name: 'coredns', title: 'resolves with the Secret of an EtcdUser', run: runCoreDns },
+  { name: 'patroni', title: 'keeps its leader with the Secret of an EtcdUser', run: runPatroni },
   { name: 'takeover-bitnami', title: 'survives evictions and a returning member', run: runBitnami },
   { name: 'takeover-one', title: 'of one member, with the archive and 256Mi', run: runSourceOfOne },
   {

@@ -1,0 +1,174 @@
+// The page "Connect a program" with the real CoreDNS and Patroni. Each has only the Secret of its
+// EtcdUser, on the README's cluster, and works through a replacement, a renewal and a roll.
+
+import { deepStrictEqual, doesNotMatch, match, notStrictEqual } from 'node:assert';
+import { Resolver } from 'node:dns/promises';
+import { load } from 'js-yaml';
+import { issueCertificate } from '../../../../operator/certificates/issue.ts';
+import type { Json } from '../../../../operator/kube/decode.ts';
+import { block, inline, read } from '../../../docs/blocks.ts';
+import { until } from '../../../support/until.ts';
+import { nameOf, STEP_MS, type Workspace } from '../workspace.ts';
+import { COREDNS_IMAGE, corednsImage, PATRONI_IMAGE, patroniImage } from './program-images.ts';
+import { readSecret } from './recipe.ts';
+
+const PAGE = 'docs/operator/connect.md';
+const DNS_PORT = 1053;
+/** The operator renews it after half of this, and the kubelet needs up to two minutes. */
+const BRIEF_MS = 360_000;
+
+const PATRONI_CONFIG = `
+name: first
+restapi: { listen: "0.0.0.0:8008", connect_address: "patroni:8008" }
+bootstrap: { dcs: { ttl: 30 }, initdb: [no-sync] }
+postgresql:
+  listen: 127.0.0.1:5432
+  connect_address: patroni:5432
+  data_dir: /tmp/data
+  pgpass: /tmp/pgpass
+  parameters: { unix_socket_directories: /tmp, jit: "off" }
+  authentication: { superuser: { username: postgres }, replication: { username: replicator } }
+`;
+
+export async function runCoreDns(space: Workspace): Promise<string> {
+  await space.rig.loadImage(await corednsImage());
+  await createUser(space, 'coredns');
+  const [plugin] = /^etcd \{.*?^\}/ms.exec(read(PAGE));
+  const secretKeyRef = { name: 'coredns-etcd', key: 'endpoints' };
+  const container = {
+    image: COREDNS_IMAGE,
+    command: ['coredns', '-conf', '/config/file'],
+    env: [{ name: 'ETCD_ENDPOINTS', valueFrom: { secretKeyRef } }],
+  };
+  const start = () => startPod(space, 'coredns', container, `.:${DNS_PORT} {\n${plugin}\n}\n`);
+  let address = await start();
+  let count = 0;
+  const resolvesNewRecord = async (): Promise<void> => {
+    count += 1;
+    const host = `192.0.2.${count}`;
+    await space.etcdctl('main', 'put', `/skydns/test/r${count}`, JSON.stringify({ host }));
+    const resolver = new Resolver({ timeout: 2000, tries: 1 });
+    resolver.setServers([`${address}:${DNS_PORT}`]);
+    deepStrictEqual(await until('CoreDNS answers', () => resolver.resolve4(`r${count}.test`)), [
+      host,
+    ]);
+  };
+  await resolvesNewRecord();
+  await replaceLeader(space);
+  await resolvesNewRecord();
+
+  const { 'tls.crt': first } = await readSecret(space, 'coredns-etcd');
+  await space.shell(command('etcd-ts.io/renew', 'coredns'));
+  await whenChanged(space, 'coredns-etcd', 'tls.crt', first);
+  await roll(space);
+  await resolvesNewRecord();
+  await space.kubectl('delete', 'pod', 'coredns');
+  address = await start();
+  await resolvesNewRecord();
+  return '';
+}
+
+export async function runPatroni(space: Workspace): Promise<string> {
+  await space.rig.loadImage(await patroniImage());
+  await createUser(space, 'patroni');
+  const { password } = await readSecret(space, 'patroni-etcd');
+  await space.shell(command('"password":""', 'patroni'));
+  await whenChanged(space, 'patroni-etcd', 'password', password);
+  const endMs = await shortenCertificate(space);
+  const { env } = load(block(PAGE, 'PATRONI_SCOPE').text);
+  const container = { image: PATRONI_IMAGE, command: ['patroni', '/config/file'], env };
+  const api = `http://${await startPod(space, 'patroni', container, PATRONI_CONFIG)}:8008`;
+  let count = 0;
+  const leadsAndWrites = async (): Promise<void> => {
+    count += 1;
+    const body = JSON.stringify({ mark: count });
+    const writes = async () => (await fetch(`${api}/config`, { method: 'PATCH', body })).ok;
+    await until('Patroni leads', async () => (await fetch(`${api}/primary`)).ok, STEP_MS / 2);
+    await until('Patroni writes', writes);
+    match(await space.etcdctl('main', 'get', '/service/pg/config'), new RegExp(`"mark":${count}`));
+  };
+  try {
+    await leadsAndWrites();
+    await replaceLeader(space);
+    await leadsAndWrites();
+    // The roll makes it connect again, which only the renewed certificate can.
+    await until('its first certificate has expired', () => Date.now() > endMs, 2 * BRIEF_MS);
+    await roll(space);
+    await leadsAndWrites();
+    doesNotMatch(await space.kubectl('logs', 'patroni'), /demot/i);
+  } catch (cause) {
+    throw new Error(`${cause}\n${await space.kubectl('logs', 'patroni', '--tail=80')}`, { cause });
+  }
+  return '';
+}
+
+/** A command of the manual, for another user. */
+function command(words: string, user: string): string {
+  return inline('docs/operator/users.md', words).text.replace('apisix', user);
+}
+
+/** Applies the page's EtcdUser to a default cluster, and runs the command that its status gives. */
+async function createUser(space: Workspace, name: string): Promise<void> {
+  await space.kubectl('apply', '--filename', 'manifests/samples/three-members.yaml');
+  await space.ready('main');
+  await space.apply([load(block(PAGE, `name: ${name}\n`).text)]);
+  const show = block(PAGE, 'jsonpath').text.replace('coredns', name);
+  const advice = await until('the status has a command', async () => {
+    return /run: (kubectl patch .*)/.exec(await space.shell(show))?.[1];
+  });
+  match(await space.kubectl('get', 'secret', `${name}-etcd`).catch(String), /not found/);
+  await space.shell(advice);
+  await space.condition('EtcdUser', name, 'Ready');
+}
+
+/** Resolves with the Pod's address. */
+async function startPod(space: Workspace, name: string, container: Json, file: string) {
+  const { rig, core } = space;
+  await rig.kube.createOnce(`${core}/configmaps`, { metadata: { name }, data: { file } });
+  const volumes = [
+    { name: 'etcd', secret: { secretName: `${name}-etcd` } },
+    { name: 'config', configMap: { name } },
+  ];
+  const volumeMounts = volumes.map((each) => ({ name: each.name, mountPath: `/${each.name}` }));
+  const containers = [{ name, ...container, volumeMounts }];
+  const spec = { restartPolicy: 'Never', containers, volumes };
+  await rig.kube.create(`${core}/pods`, { metadata: { name }, spec });
+  const address = async () => (await rig.kube.get(`${core}/pods/${name}`)).status.podIP;
+  return await until(`${name} has an address`, address, STEP_MS);
+}
+
+/** Gives Patroni a certificate that is not due yet, and resolves with the time when it expires. */
+async function shortenCertificate(space: Workspace): Promise<number> {
+  const ca = await readSecret(space, 'main-client-ca');
+  const { certificate, key } = await issueCertificate(
+    { commonName: '', names: [], metadata: {}, uses: ['clientAuth'], lifetimeMs: BRIEF_MS },
+    { certificate: ca['tls.crt'], key: ca['tls.key'] },
+    Date.now(),
+  );
+  const stringData = { 'tls.crt': certificate, 'tls.key': key };
+  await space.rig.kube.patch(`${space.core}/secrets/patroni-etcd`, { stringData });
+  return Date.now() + BRIEF_MS;
+}
+
+async function whenChanged(space: Workspace, secret: string, key: string, before: string) {
+  const look = async () => ![before, ''].includes((await readSecret(space, secret))[key]);
+  await until(`${key} of ${secret} changes within a minute`, look, 60_000);
+}
+
+async function replaceLeader(space: Workspace): Promise<void> {
+  const { leader } = await space.ready('main');
+  await space.kubectl('delete', 'etcdmember', leader, '--timeout=4m');
+  const isWhole = async () =>
+    (await space.ready('main')).members.every(({ name }) => name !== leader);
+  await until(`${leader} is replaced`, isWhole, STEP_MS);
+}
+
+async function roll(space: Workspace): Promise<void> {
+  const uids = async () =>
+    new Map((await space.voters('main')).map((pod) => [nameOf(pod), pod.metadata.uid]));
+  const before = await uids();
+  const spec = { options: { snapshotCount: 20_000 } };
+  await space.rig.kube.patch(space.path('EtcdCluster', 'main'), { spec });
+  await space.ready('main');
+  for (const [name, uid] of await uids()) notStrictEqual(uid, before.get(name));
+}
