@@ -233,7 +233,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     steps: [
       {
         ...{ name: 'manual-short', parts: [2, 11, 12], minutes: 15, usualMinutes: 5 },
-        args: 'upgrade-0.1.0 point-in-time members tour users audit',
+        args: 'upgrade point-in-time members tour users audit',
       },
       { parts: [8], minutes: 30, usualMinutes: 14 },
     ],

@@ -3,7 +3,6 @@
 
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { resolve } from 'node:path';
 import { archiveMomentName } from '../../lib/base/archive-moment.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -15,7 +14,6 @@ import { applyEnvironment, clientSettings, endpointsOf, GLOBAL_FLAGS } from '../
 import { momentOf } from '../utl/archive-replay.ts';
 import { planRestore } from '../utl/restore-plan.ts';
 import { readRevisionBump } from '../utl/revision-bump.ts';
-import { swapBackCommand } from '../utl/swap-back.ts';
 import { BUCKET_FLAGS, withBucket } from './bucket-flags.ts';
 import { checkSource } from './check-source.ts';
 import { decryptionKeys, encryptionKeys, IDENTITY_FLAG, RECIPIENT_FLAGS } from './key-flags.ts';
@@ -23,7 +21,6 @@ import { withProgressPage } from './progress-page.ts';
 import { raiseRevision } from './raise-revision.ts';
 import { type RestoreOrder, restoreBackup } from './restore.ts';
 import { saveBackup } from './save.ts';
-import { swapBackVolume } from './swap-back-volume.ts';
 import { claimVolume } from './volume-owner.ts';
 
 const LATEST = 'latest';
@@ -156,19 +153,6 @@ export const checkSourceCommand: Command = {
         patienceMs: flags.durationMs('patience'),
       });
       return JSON.stringify(report);
-    }),
-};
-
-export const swapBackVolumeCommand: Command = {
-  use: 'swap-back',
-  short: 'Runs etcdutl swap-back once, verifies the result, and deletes the old store',
-  flags: [...(swapBackCommand.flags ?? []), REPORT],
-  run: (invocation) =>
-    reported(invocation, async ({ flags }) => {
-      if (flags.text('data-dir') === '') throw badArgs('--data-dir is required');
-      const convert = () => swapBackCommand.run?.(invocation);
-      const converted = await swapBackVolume(resolve(flags.text('data-dir')), convert);
-      return JSON.stringify({ converted });
     }),
 };
 

@@ -10,7 +10,6 @@ import {
   raiseRevisionCommand,
   restoreCommand,
   saveCommand,
-  swapBackVolumeCommand,
 } from './commands.ts';
 
 export const BACKUP: Command = {
@@ -22,7 +21,6 @@ export const BACKUP: Command = {
     raiseRevisionCommand,
     claimVolumeCommand,
     checkSourceCommand,
-    swapBackVolumeCommand,
     listCommand,
     deleteCommand,
     versionCommand('etcd-ts-backup'),

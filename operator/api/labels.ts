@@ -54,8 +54,6 @@ export const RECOVER_KEEP_REVISION = ':keep-revision';
  * once the request is handled.
  */
 export const ANNOTATION_RESTORE = 'etcd-ts.io/restore';
-/** On an EtcdCluster: an image tag. Volumes are swapped back before members start with it. */
-export const ANNOTATION_SWAP_BACK = 'etcd-ts.io/swap-back';
 /** On a claim that was created for a member whose first Pod checks that the volume is unused. */
 export const ANNOTATION_EXPECT_EMPTY = 'etcd-ts.io/expect-empty';
 /** On an adopted claim: the UID of the deleted EtcdCluster that left it. */

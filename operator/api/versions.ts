@@ -2,6 +2,8 @@
 // minor, and down by one after a downgrade is enabled. etcd members refuse a data directory of a
 // newer minor, and interoperate only with adjacent minors.
 
+import { RELEASE } from '../../lib/base/release.ts';
+
 export interface Version {
   readonly major: number;
   readonly minor: number;
@@ -54,4 +56,9 @@ export function isOurRepository(repository: string): boolean {
 
 export function isOurImage(image: string): boolean {
   return isOurRepository(image.replace(/[:@][^/]*$/, ''));
+}
+
+/** True for the image of the operator's own release. */
+export function isCurrentImage(image: string): boolean {
+  return isOurImage(image) && image.split('@')[0]?.endsWith(`:v${RELEASE}`) === true;
 }

@@ -2,12 +2,12 @@
 // that process's environment. Key files are written to a private directory, which is deleted when
 // the process exits.
 
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, extname, join } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
+import { parseArgs } from 'node:util';
 import type { Command } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { adminsOf, callsAsRoot, ROOT } from '../api/auth.ts';
@@ -110,22 +110,6 @@ export async function runEtcdctl(
   const run: Use = (environment) =>
     exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], environment);
   await within(workplace, cluster, run, { args });
-}
-
-/** Returns etcdctl's JSON output. */
-export async function readEtcdctl(
-  workplace: Workplace,
-  cluster: EtcdCluster,
-  args: readonly string[],
-): Promise<string> {
-  let printed = '';
-  await within(workplace, cluster, async (environment) => {
-    const env = { ...process.env, ...environment, ETCDCTL_WRITE_OUT: 'json' };
-    const words = [...process.execArgv, ETCDCTL, ...args];
-    printed = (await promisify(execFile)(process.execPath, words, { env })).stdout;
-    return 0;
-  });
-  return printed;
 }
 
 /**

@@ -2,7 +2,6 @@
 // with etcd in its PATH. It needs no shell or hook, since etcd transfers leadership itself on
 // shutdown.
 
-import { RELEASE } from '../../lib/base/release.ts';
 import { fingerprint } from '../api/hash.ts';
 import type { Container, EnvVar, PassedOn, Pod, PodSpec } from '../api/kube-objects.ts';
 import {
@@ -27,7 +26,7 @@ import {
   type MemberPlace,
   PORTS,
 } from '../api/names.ts';
-import { isOurImage } from '../api/versions.ts';
+import { isCurrentImage, isOurImage } from '../api/versions.ts';
 import { archiveEnv, archiveMounts, archiveVolumes } from './archive.ts';
 import { type ClusterContext, imageOf, ownerOf, placeOf } from './context.ts';
 import { etcdArgs } from './etcd-flags.ts';
@@ -114,10 +113,9 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
 }
 
 /** Follows the image, since members log unknown variables. It is not in the fingerprint. */
-function envOf(context: ClusterContext, { image, env }: Container): readonly EnvVar[] {
+function envOf(context: ClusterContext, { image, env }: Container): Container['env'] {
   if (!isOurImage(image)) return env;
-  const isCurrent = image.includes(`:v${RELEASE}`);
-  const known = env.filter(({ name }) => !isCurrent || name !== END_STREAMS_VARIABLE);
+  const known = env.filter(({ name }) => !isCurrentImage(image) || name !== END_STREAMS_VARIABLE);
   return [...etcdctlEnv(context), ...known];
 }
 

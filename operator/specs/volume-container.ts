@@ -1,42 +1,18 @@
 // The init container that prepares a member's volume. It is not part of the Pod's fingerprint, so
 // neither adding nor dropping it rolls a cluster.
-import { RELEASE } from '../../lib/base/release.ts';
 import type { Pod } from '../api/kube-objects.ts';
 import { DATA_MOUNT, VOLUME_CONTAINER } from '../api/names.ts';
-import { isOurRepository } from '../api/versions.ts';
+import { isCurrentImage } from '../api/versions.ts';
 import { REPORT_FILE } from './backup-pod.ts';
-import { DATA_DIRECTORY } from './etcd-flags.ts';
-
-/** Other images may lack the command, and their nodes may have no access to ours. */
-export function canCheckVolume(image: string): boolean {
-  const { repository, tag } = partsOf(image);
-  return isOurRepository(repository) && tag === `v${RELEASE}`;
-}
-
-export function withVolumeCheck(pod: Pod): Pod {
-  const [{ image }] = pod.spec.containers;
-  const args = ['claim-volume', `--directory=${DATA_MOUNT}`, `--member=${pod.metadata.name}`];
-  return canCheckVolume(image) ? withContainer(pod, image, args) : pod;
-}
 
 /**
- * Adds swap-back if the Pod's image has this tag. The tool comes from this release, in the members'
- * own repository.
+ * Only for this release's image: others may lack the command, and their nodes may have no access to
+ * ours. It uses the member's settings, so that admission policies accept both.
  */
-export function withSwapBack(pod: Pod, oldTag: string): Pod {
-  const { repository, tag } = partsOf(pod.spec.containers[0].image);
-  const args = ['swap-back', `--data-dir=${DATA_DIRECTORY}`];
-  return tag === oldTag ? withContainer(pod, `${repository}:v${RELEASE}`, args) : pod;
-}
-
-function partsOf(image: string): { readonly repository: string; readonly tag: string } {
-  const [, repository = '', tag = ''] = /^([^@]+):([^:@/]+)(?:@|$)/.exec(image) ?? [];
-  return { repository, tag };
-}
-
-/** Uses the member's settings, so that admission policies that accept the member accept it too. */
-function withContainer(pod: Pod, image: string, args: readonly string[]): Pod {
-  const [{ imagePullPolicy, resources, securityContext }] = pod.spec.containers;
+export function withVolumeCheck(pod: Pod): Pod {
+  const [{ image, imagePullPolicy, resources, securityContext }] = pod.spec.containers;
+  if (!isCurrentImage(image)) return pod;
+  const args = ['claim-volume', `--directory=${DATA_MOUNT}`, `--member=${pod.metadata.name}`];
   const container = {
     name: VOLUME_CONTAINER,
     image,

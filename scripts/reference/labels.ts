@@ -48,10 +48,6 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'PersistentVolumeClaim',
     'Set it to the former UID of a restored claim, to confirm that it holds the data of its member.',
   ],
-  ANNOTATION_SWAP_BACK: [
-    'EtcdCluster',
-    'The image tag of a rollback. Volumes are converted before members start with it.',
-  ],
   ANNOTATION_SWITCHED_AT: ['Service', 'When a takeover pointed it at the new members.'],
   ANNOTATION_SWITCHED_FROM: ['Service', 'Its selector and ports before that, for an abort.'],
   ANNOTATION_AWAKE: [
@@ -71,7 +67,7 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
   ],
   ANNOTATION_QUOTA_MODE: [
     'Pod',
-    'A copy of status.defaultQuotaMode, which survives a restore of the objects. A rollback leaves it on the EtcdCluster.',
+    'A copy of status.defaultQuotaMode, which survives a restore of the objects. A rollback by an earlier release may have left it on the EtcdCluster.',
   ],
   ANNOTATION_END_REVOKED_STREAMS: [
     'Pod',

@@ -12,7 +12,7 @@ import { builtRelease } from '../support/releases.ts';
 import { retried, until } from '../support/until.ts';
 
 // The first build takes minutes on a busy machine, which must not count towards a test's limit.
-await builtRelease('0.3.0');
+await builtRelease('0.7.0');
 
 const MIB = 2 ** 20;
 const PATIENT = { timeoutMs: 120_000 };
@@ -55,12 +55,12 @@ it('compresses Pods, sends them as files, and can be rolled back', () =>
 
     for (const [name, kind] of [
       ['b', 'ours'],
-      ['c', '0.3.0'],
+      ['c', '0.7.0'],
     ]) {
       const member = await cluster.create({ name, kind });
       const id = await cluster.join(member, true);
       await cluster.compareHashes();
-      expect(sizeOf(member) < dbSizeInUse / 2).toBe(kind === 'ours');
+      expect(sizeOf(member)).toBeLessThan(dbSizeInUse / 2);
       await first.client.cluster.memberRemove(id);
       await cluster.remove(member);
     }
@@ -68,7 +68,7 @@ it('compresses Pods, sends them as files, and can be rolled back', () =>
     const { header } = await first.client.kv.put('last', 'write');
     const { hash } = await first.hashKv(header.revision);
     await first.kill();
-    const earlier = await cluster.create({ name: 'a', kind: '0.3.0' });
+    const earlier = await cluster.create({ name: 'a', kind: '0.7.0' });
     await first.close();
     await cluster.restart(earlier);
     expect((await earlier.hashKv(header.revision)).hash).toBe(hash);

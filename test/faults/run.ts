@@ -13,7 +13,7 @@ import { comparedReleases, needsAnotherRun } from './runs.ts';
 import { FAULTS, type Fault, TRADE_OFFS } from './table.ts';
 import { combined, type Figures, markdownOf, type Row, summaryOf, worseCells } from './verdict.ts';
 
-const RELEASES = comparedReleases(1);
+const RELEASES = comparedReleases();
 const KINDS = ['ours', ...RELEASES, 'etcd'] as const;
 
 const ROWS = FAULTS.flatMap((fault) =>

@@ -15,7 +15,7 @@ export function needsAnotherRun(
   return !args.includes('--once') && runCount < RUNS && (looksWorse || runCount > 1);
 }
 
-/** The newest releases, newest first. A published table has only this build and Go etcd. */
-export function comparedReleases(count: number): readonly Release[] {
-  return process.argv.includes('--publish') ? [] : EARLIER_RELEASES.slice(-count).reverse();
+/** The previous release. A published table has only this build and Go etcd. */
+export function comparedReleases(): readonly Release[] {
+  return process.argv.includes('--publish') ? [] : EARLIER_RELEASES;
 }

@@ -1,14 +1,14 @@
-// Goal: `roll-back` knows every field that an earlier release lacks. Method: the CRDs of each
-// release, from Git history. A failure means that a rollback would drop a setting without a word:
-// copy the expected value into ADDED_FIELDS.
+// Goal: `roll-back` knows every field that the previous release lacks. Method: its CRDs, from Git
+// history. A failure means that a rollback would drop a setting without a word: add the field to
+// ADDED_FIELDS.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { expect, it } from 'vitest';
 import { RELEASE } from '../../lib/base/release.ts';
-import { ADDED_FIELDS } from '../../operator/kubectl/added-fields.ts';
-import { EARLIER_RELEASES, RELEASES } from '../support/releases.ts';
+import { ADDED_FIELDS, PREVIOUS_RELEASE } from '../../operator/kubectl/added-fields.ts';
+import { RELEASES } from '../support/releases.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** The operator writes EtcdMembers itself, and an EtcdBackup runs once. */
@@ -16,7 +16,8 @@ const FILES = readdirSync(join(ROOT, 'manifests/crds'))
   .filter((name) => /clusters|schedules|users/.test(name))
   .map((name) => `manifests/crds/${name}`);
 const GIT = ['-c', 'safe.directory=*', '-C', ROOT];
-const hasHistory = spawnSync('git', [...GIT, 'cat-file', '-e', RELEASES['0.1.0']]).status === 0;
+const hasHistory =
+  spawnSync('git', [...GIT, 'cat-file', '-e', RELEASES[PREVIOUS_RELEASE]]).status === 0;
 
 function pathsOf(schema, path: string): string[] {
   const inner = Object.entries(schema.properties ?? {});
@@ -43,14 +44,10 @@ function fieldsOf(release: string): Set<string> {
 }
 
 // A downloaded archive has no history, but CI does.
-it.runIf(hasHistory || process.env['CI'])('lists the fields that each release added', () => {
-  // A rollback names an image tag, which only a plain version has.
-  const releases = [...EARLIER_RELEASES.filter((release) => !release.includes('-')), RELEASE];
-  const fields = releases.map(fieldsOf);
-  const added = releases.slice(1).map((release, i) => {
-    const isOutermost = (path: string) => fields[i].has(path.slice(0, path.lastIndexOf('.')));
-    return [release, [...fields[i + 1]].filter((p) => !fields[i].has(p) && isOutermost(p)).sort()];
-  });
+it.runIf(hasHistory || process.env['CI'])('lists the fields that this release added', () => {
+  const [before, now] = [PREVIOUS_RELEASE, RELEASE].map(fieldsOf);
+  const isOutermost = (path: string) => before.has(path.slice(0, path.lastIndexOf('.')));
+  const added = [...now].filter((path) => !before.has(path) && isOutermost(path));
   expect(FILES).toHaveLength(3);
-  expect(ADDED_FIELDS).toEqual(Object.fromEntries(added));
+  expect(Object.keys(ADDED_FIELDS)).toEqual(added.sort());
 });

@@ -8,11 +8,11 @@ import { builtRelease, debianEtcd } from './releases.ts';
 import { retried, until, withTimeout } from './until.ts';
 
 // The first build takes minutes on a busy machine, which must not count towards a test's limit.
-await Promise.all([builtRelease('0.3.0'), debianEtcd()]);
+await Promise.all([builtRelease('0.7.0'), debianEtcd()]);
 
 const isRoot = process.getuid?.() === 0;
 
-it.each(['ours', 'etcd', '0.3.0'] as const)('slows, hangs and fails the disk of %s', (kind) =>
+it.each(['ours', 'etcd', '0.7.0'] as const)('slows, hangs and fails the disk of %s', (kind) =>
   TestCluster.run({ size: 1, kind, hasFaultyDisk: true, isSupervised: true }, async (cluster) => {
     const { disk, client, exits } = cluster.member('a');
     disk.slowSyncs(400);

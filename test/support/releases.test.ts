@@ -9,5 +9,5 @@ import { builtRelease } from './releases.ts';
 it('names the missing commit and the remedy', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'no-history-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await expect(builtRelease('0.1.0', folder)).rejects.toThrow(/e957934.*git fetch --unshallow/);
+  await expect(builtRelease('0.7.0', folder)).rejects.toThrow(/dfec72d.*git fetch --unshallow/);
 });

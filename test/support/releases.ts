@@ -1,20 +1,12 @@
-// The other servers that tests run: earlier releases, built from Git history, and Debian's etcd.
+// The other servers that tests run: the previous release, from Git history, and Debian's etcd.
 
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { compatFile } from './paths.ts';
 import { mustRun, run } from './run.ts';
 
-/** The commit of each earlier release, oldest first. */
+/** The commit of the previous release. We support the upgrade from it, and the way back. */
 export const RELEASES = {
-  '0.1.0': 'e957934dd4097538d7e20366935d4b79ee6a37ce',
-  '0.2.0': 'fc6872b162b681ab47b80fec97a79607e8d2cbf4',
-  '0.3.0': 'a57f8440b9b16241ef06749ce4b461987b43eff9',
-  // It calls itself 0.3.0 too, and has no image tag of its own.
-  '0.3.0-ac8daf93': 'ac8daf935a4a0ea305da1d8febc1cd94ee4cfb83',
-  '0.4.0': 'bee6cfc801151da92b57428777f3699ea5793525',
-  '0.5.0': '1154c39ff1ece8986a7f3bc93c47fca758c96de9',
-  '0.6.0': 'af5d3202dd05a82f479747b15475f6587b29273b',
   '0.7.0': 'dfec72d3093bb5abd0215f96df834eff86143f5e',
 } as const;
 

@@ -12,7 +12,6 @@ import {
   ANNOTATION_QUOTA_MODE,
   ANNOTATION_REFUSAL,
   ANNOTATION_REFUSED_VERSION,
-  ANNOTATION_SWAP_BACK,
   clusterLabels,
   LABEL_CLUSTER_UID,
   LABEL_MEMBER,
@@ -20,11 +19,12 @@ import {
   type MemberRole,
 } from '../../api/labels.ts';
 import type { ObjectMeta, StringMap } from '../../api/meta.ts';
+import { isCurrentImage } from '../../api/versions.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
 import { joiningCluster, sealedCluster, seedCluster } from '../../specs/initial-cluster.ts';
 import { buildPod } from '../../specs/pod.ts';
 import { buildClaim } from '../../specs/pvc.ts';
-import { canCheckVolume, withSwapBack, withVolumeCheck } from '../../specs/volume-container.ts';
+import { withVolumeCheck } from '../../specs/volume-container.ts';
 import { fromBackup, sourceOf } from '../backups/restore.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
 import { fallbackContext, formerContext } from '../checks/last-valid.ts';
@@ -180,11 +180,7 @@ function startMember(
 
 function withPreparedVolume(view: ClusterView, member: MemberView, pod: Pod): Pod {
   const restoring = fromBackup(view, member, pod);
-  if (restoring !== pod || member.claim === undefined) return restoring;
-  if (member.isBooted) {
-    const tag = view.cluster.metadata.annotations?.[ANNOTATION_SWAP_BACK];
-    return tag === undefined ? pod : withSwapBack(pod, tag);
-  }
+  if (restoring !== pod || member.claim === undefined || member.isBooted) return restoring;
   // Other volumes have no record of their owner, and may hold the member's own data.
   const isChecked = member.claim.metadata.annotations?.[ANNOTATION_EXPECT_EMPTY] !== undefined;
   return isChecked ? withVolumeCheck(pod) : pod;
@@ -227,7 +223,7 @@ function createClaim(view: ClusterView, member: MemberView): readonly Action[] {
   const built = buildClaim(view.context, member.name);
   // A restore checks the volume itself.
   const isRestored = isFirst(view, member) && sourceOf(view) !== undefined;
-  const isChecked = !isRestored && canCheckVolume(heldImage(view, member) ?? view.wantedImage);
+  const isChecked = !isRestored && isCurrentImage(heldImage(view, member) ?? view.wantedImage);
   // bootstrap.ts uses the hash to detect settings that were corrected during the bootstrap.
   const annotations = {
     ...built.metadata.annotations,

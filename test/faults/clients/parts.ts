@@ -9,7 +9,7 @@ import { ERRANDS, measure, type Waits } from './measure.ts';
 import { NUISANCES, type Nuisance, TRADE_OFFS } from './table.ts';
 import { cellOf, worseWaits } from './verdict.ts';
 
-const KINDS: readonly Kind[] = ['ours', ...comparedReleases(2), 'etcd'];
+const KINDS: readonly Kind[] = ['ours', ...comparedReleases(), 'etcd'];
 const LIMITS = { 256: 256 * 2 ** 20, none: undefined };
 const LARGE = ['put of 100 kB, with prev_kv', 'list of 2 MB'];
 const SMALL = Object.keys(ERRANDS).filter((errand) => !LARGE.includes(errand));

@@ -14,7 +14,7 @@ import { NETWORK_ROWS, TRADE_OFFS } from './table.ts';
 
 type Row = (typeof NETWORK_ROWS)[number];
 
-const RELEASES = comparedReleases(1);
+const RELEASES = comparedReleases();
 
 /** The figures of each row that has run: ours, the previous release's and Go etcd's. */
 const results = new Map<Row, readonly Figures[]>();

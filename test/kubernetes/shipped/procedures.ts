@@ -95,8 +95,7 @@ export const PROCEDURES: readonly Job[] = [
   { name: 'large-store', title: 'needs no maintenance', run: runLargeStore, isAlone: true },
   { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
   { name: 'stays-open', title: 'after an upgrade from 0.7.0', run: runStaysOpen, isAlone: true },
-  // A rollback names an image tag, which only a plain version has.
-  ...EARLIER_RELEASES.filter((release) => !release.includes('-')).map(
+  ...EARLIER_RELEASES.map(
     (release): Job => ({
       name: `back-to-${release}`,
       title: 'and forward again, by the manual',

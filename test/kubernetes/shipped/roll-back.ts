@@ -1,4 +1,4 @@
-// The way back to an earlier release and forward again, with the commands of the manual and that
+// The way back to the previous release and forward again, with the commands of the manual and that
 // release's own image and manifests. A cluster of one, and one of three with TLS and a password,
 // are written to throughout; they must keep every key, member and volume.
 import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
@@ -79,11 +79,6 @@ async function checkRefusals(space: Workspace, release: Release): Promise<void> 
   };
   await space.rig.loadImage(await releaseImage(release));
   await refuses(/ErrImageNeverPull/, `--digest=sha256:${'0'.repeat(64)}`);
-  if (release === '0.1.0') {
-    await space.etcdctl('one', 'quota', 'set', 'team/', '--max-keys=10');
-    await refuses(/quota remove --all/);
-    await space.etcdctl('one', 'quota', 'remove', '--all');
-  }
   strictEqual(await pods(), before);
 }
 

@@ -4,8 +4,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RELEASE } from '../../../lib/base/release.ts';
 import { DEFAULTS } from '../../../operator/api/defaults.ts';
-import { grownSpec } from '../../../operator/api/grown.ts';
-import { defaultQuotaModeOf } from '../../../operator/specs/quota-mode.ts';
+import { PREVIOUS_RELEASE } from '../../../operator/kubectl/added-fields.ts';
 import { PluginRig } from './plugin-rig.ts';
 
 const rig = new PluginRig();
@@ -15,62 +14,53 @@ afterAll(() => rig.stop());
 const conditions = [{ type: 'Ready', status: 'True' }];
 const STATUS = { operatorVersion: RELEASE, observedGeneration: 99, conditions };
 
+const TO = `--to=${PREVIOUS_RELEASE}`;
+
 it.each([
-  ['--to=3.7.1', {}, STATUS, 'needs a release of etcd-ts'],
-  ['--to=0.1.0', { replicas: 0 }, STATUS, 'hibernated'],
-  ['--to=0.1.0', { archive: {} }, STATUS, 'spec.archive'],
-  ['--to=0.2.0', { archive: { encryption: {} } }, STATUS, 'neither encryption'],
-  ['--to=0.2.0', { archive: { compress: true } }, STATUS, 'does not support compression'],
-  ['--to=0.3.0', { tls: { client: { crlSecretRef: {} } } }, STATUS, 'tls.client.crlSecretRef'],
-  ['--to=0.3.0', { tls: { peer: { crlSecretRef: {} } } }, STATUS, 'accepts revoked certificates'],
-  ['--to=0.3.0', { tls: { client: { ignoreCommonName: true } } }, STATUS, 'also if it is root'],
-  ['--to=0.2.0', {}, { ...STATUS, archive: { keys: [] } }, 'its encrypted files'],
-  ['--to=0.1.0', { audit: { enabled: true } }, STATUS, 'spec.audit'],
-  ['--to=0.1.0', {}, { operatorVersion: '0.2.0' }, "the operator's is 0.2.0"],
+  ['', {}, STATUS, `needs ${PREVIOUS_RELEASE}`],
+  ['--to=3.7.1', {}, STATUS, `needs ${PREVIOUS_RELEASE}`],
+  ['--to=0.6.0', {}, STATUS, 'restore a backup'],
+  ['--to=0.1.0', {}, STATUS, 'restore a backup'],
+  [TO, { replicas: 0 }, STATUS, 'hibernated'],
+  [TO, {}, { operatorVersion: '0.2.0' }, "the operator's is 0.2.0"],
 ])('%s with %j changes nothing', async (flag, spec, status, why) => {
   rig.put(status, spec);
   const before = structuredClone(rig.cluster);
-  const { code, errors } = await rig.run(`roll-back main ${flag}`);
+  const { code, errors } = await rig.run(`roll-back main ${flag}`.trim());
   expect([code === 0, errors, rig.cluster]).toEqual([false, expect.stringContaining(why), before]);
 });
 
 it.each([
-  ['0.1.0', 0],
+  [PREVIOUS_RELEASE, 0],
   [RELEASE, 1],
 ])('with a last member of %s it exits with %i', async (last, code) => {
-  const members = ['0.1.0', last].map((each) => ({ image: `${DEFAULTS.repository}:v${each}` }));
+  const members = [PREVIOUS_RELEASE, last].map((it) => ({
+    image: `${DEFAULTS.repository}:v${it}`,
+  }));
   rig.put({ ...STATUS, members });
-  expect(await rig.run('roll-back main --to=v0.1.0 --try-image=false')).toMatchObject({ code });
-  expect(rig.cluster).toMatchObject({
-    metadata: { annotations: { 'etcd-ts.io/swap-back': 'v0.1.0' } },
-    spec: { image: { tag: 'v0.1.0' } },
-  });
+  const result = await rig.run(`roll-back main --to=v${PREVIOUS_RELEASE} --try-image=false`);
+  expect([result.code, rig.cluster.spec.image.tag]).toEqual([code, `v${PREVIOUS_RELEASE}`]);
 });
 
-it('names the harmless fields that are dropped, and keeps the quota and its mode', async () => {
-  const status = { ...STATUS, clusterID: '1', defaultQuota: '512Mi', defaultQuotaMode: 'in-use' };
-  const tls = { client: { ignoreCommonName: false } };
-  rig.put(status, { service: { aliases: ['etcd'] }, leadership: {}, tls });
-  const { code, lines } = await rig.run('roll-back main --to=0.3.0 --try-image=false --wait=false');
+it('names the harmless fields that are dropped', async () => {
+  rig.put(STATUS, { tls: { default: 'PlainText' } });
+  const { code, lines } = await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
   expect([code, lines.filter((line) => line.includes('will drop'))]).toEqual([
     0,
-    ['the operator of v0.3.0 will drop spec.service.aliases of the EtcdCluster main'],
+    [`the operator of v${PREVIOUS_RELEASE} will drop spec.tls.default of the EtcdCluster main`],
   ]);
-  // As the earlier operator leaves it.
-  const cluster = { ...rig.cluster, status: { clusterID: '1' } };
-  expect(grownSpec(cluster).options.quotaBackendBytes).toBe('512Mi');
-  expect(defaultQuotaModeOf(cluster, [])).toBe('in-use');
 });
 
-it('a rollback is refused while a schedule encrypts', async () => {
+it('a rollback is refused while a user takes its password from another Secret', async () => {
   rig.put(STATUS);
-  const spec = { backup: { clusterName: 'main', encryption: {} } };
-  rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdbackupschedules', {
-    kind: 'EtcdBackupSchedule',
-    metadata: { name: 'hourly' },
-    spec,
+  rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers', {
+    kind: 'EtcdUser',
+    metadata: { name: 'shop' },
+    spec: { clusterName: 'main', passwordSecret: { name: 'mine' } },
   });
-  expect((await rig.run('roll-back main --to=0.2.0 --try-image=false')).errors).toContain(
-    'EtcdBackupSchedule hourly',
-  );
+  const { code, errors } = await rig.run(`roll-back main ${TO} --try-image=false`);
+  expect([code, errors]).toEqual([
+    1,
+    expect.stringContaining('passwordSecret of the EtcdUser shop'),
+  ]);
 });
