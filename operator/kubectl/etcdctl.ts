@@ -2,7 +2,7 @@
 // that process's environment. Key files are written to a private directory, which is deleted when
 // the process exits.
 
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
