@@ -36,7 +36,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ['etcdmembers', lines(3, '^main-.*Voter')],
     ['get pods', `${lines(3, '^pod/')} && ${lines(3, '/data-main-')} && ${prints('/main-client')}`],
     ['describe', `${prints('Type: +Ready')} && ${prints('Promoted')}`],
-    ['endpoints', `[ $(grep -o 'http://main-' <<<"$OUTPUT" | wc -l) = 3 ]`],
+    ['endpoints', `[ $(grep -o 'https://main-' <<<"$OUTPUT" | wc -l) = 3 ]`],
   ],
   changing: [
     ['replicas=5', is('.spec.replicas', 5)],
