@@ -263,7 +263,8 @@ export class SnapshotExports {
     try {
       await this.#checkRoom(making);
       poll = setInterval(() => void this.#poll(making, abort), EXPORT_POLL_MS);
-      const options = { durable: false, onView, signal: abort.signal };
+      const inThread = isWorthThread(making.expectedBytes);
+      const options = { durable: false, inThread, onView, signal: abort.signal };
       return (await exportSnapshot(store, path, options)).sizeBytes;
     } finally {
       clearInterval(poll);

@@ -220,3 +220,13 @@ describe('a stop', () => {
     await exports.stop();
   });
 });
+
+it('starts no thread for a small store, which would take longer than the export', async () => {
+  const workers = [];
+  const note = (worker) => workers.push(worker);
+  process.on('worker', note);
+  const exported = await exports.stream('peer').opened.finally(() => process.off('worker', note));
+  expect(exported.totalBytes).toBeGreaterThan(1000 * RECORDS);
+  await exported.close();
+  expect(workers).toHaveLength(0);
+});
