@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Emit } from '../runner/samples.ts';
 import type { ControlPlane } from './control-plane.ts';
+import { type DiskWork, diskWorkOf } from './disk-work.ts';
 import { type MemberUsage, usageDuring } from './member-usage.ts';
 import type { Phase } from './phase-meter.ts';
 
@@ -13,6 +14,7 @@ interface Measured {
   readonly taskSeconds: number | undefined;
   /** The generator shares the processors with the members. */
   readonly generatorMsPerSecond: number;
+  readonly diskPerSecond: (kind: keyof DiskWork) => number | undefined;
 }
 
 export class PhaseReport {
@@ -27,6 +29,7 @@ export class PhaseReport {
   async run(name: string, seconds: number, task?: () => Promise<unknown>): Promise<Phase> {
     const phase = this.#plane.meter.begin(name);
     const before = process.cpuUsage();
+    const diskBefore = diskWorkOf(this.#plane.cluster.directory);
     const timed = task?.().then(
       () => (performance.now() - phase.startMs) / 1000,
       () => void phase.failedCalls++,
@@ -35,8 +38,16 @@ export class PhaseReport {
       Promise.all([timed, sleep(1000 * seconds)]),
     );
     const { user, system } = process.cpuUsage(before);
-    const generatorMsPerSecond = (user + system) / (performance.now() - phase.startMs);
-    this.#measured.push({ phase, usage, taskSeconds: await timed, generatorMsPerSecond });
+    const tookMs = performance.now() - phase.startMs;
+    const diskAfter = diskWorkOf(this.#plane.cluster.directory);
+    this.#measured.push({
+      phase,
+      usage,
+      taskSeconds: await timed,
+      generatorMsPerSecond: (user + system) / tookMs,
+      diskPerSecond: (kind) =>
+        diskBefore && diskAfter && (1000 * (diskAfter[kind] - diskBefore[kind])) / tookMs,
+    });
     return phase;
   }
 
@@ -50,7 +61,8 @@ export class PhaseReport {
 }
 
 function figuresOf(measured: Measured): Record<string, number | undefined> {
-  const { phase, usage, taskSeconds, generatorMsPerSecond } = measured;
+  const { phase, usage, taskSeconds, generatorMsPerSecond, diskPerSecond } = measured;
+  const writtenBytes = diskPerSecond('writtenBytes');
   return {
     'duration of the task, s': taskSeconds,
     'failed calls': phase.failedCalls,
@@ -68,6 +80,9 @@ function figuresOf(measured: Measured): Record<string, number | undefined> {
     'event loop busy, %': usage.loopShare && 100 * usage.loopShare,
     'anonymous memory, MB': usage.anonymousBytes / 1e6,
     'resident memory, MB': usage.residentBytes / 1e6,
+    'flushes of the disk, /s': diskPerSecond('flushes'),
+    'writes to the disk, /s': diskPerSecond('writes'),
+    'written to the disk, MB/s': writtenBytes && writtenBytes / 1e6,
     "the generator's processor time, ms/s": generatorMsPerSecond,
   };
 }

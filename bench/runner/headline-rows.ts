@@ -88,7 +88,32 @@ const CLUSTER_LOAD: HeadlineTable = {
 
 const SMALL_CLUSTER_LOAD: HeadlineTable = {
   title: 'The load of a small cluster',
-  headlines: ofNodes(100),
+  headlines: [
+    ...ofNodes(100),
+    ...['flushes of the disk', 'writes to the disk'].map((work) =>
+      headline(`100 nodes: ${work} at the peak`, 'nodes-100', `peak: ${work}, /s`, '/s'),
+    ),
+  ],
+};
+
+function ofBusyWriters(row: string, cluster: string): Headline[] {
+  const rows = [
+    ['writes with their events', 'writes with their events, /s', '/s'],
+    ['p99 of writes', 'p99 of writes, ms', 'ms'],
+    ['p99 of events after the answer', 'p99 of events after the answer, ms', 'ms'],
+  ] as const;
+  return rows.map(([work, figure, unit]) =>
+    headline(`${cluster}: ${work}`, row, `200 writers: ${figure}`, unit),
+  );
+}
+
+const BUSY_WRITERS: HeadlineTable = {
+  title: 'Saturated by 200 writers of watched Pods',
+  headlines: [
+    ...ofBusyWriters('busy-writers-1', '1 member'),
+    ...ofBusyWriters('busy-writers-3', '3 members'),
+    ...ofBusyWriters('busy-follower', '3 members, all watchers on one follower'),
+  ],
 };
 
 export const EVERYDAY: HeadlineTable = {
@@ -121,6 +146,7 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
   SMALL_CLUSTER_LOAD,
   UNDER_KUBERNETES,
   EVERYDAY,
+  BUSY_WRITERS,
   SINGLE_LOADS,
 ];
 

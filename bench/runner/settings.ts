@@ -36,6 +36,7 @@ const STANDARD = {
   experiments: [
     'kubernetes,everyday,call-costs,small-share',
     'nodes-100=10,nodes-1000,nodes-3000,nodes-5000,long-peak',
+    'busy-writers-1,busy-writers-3,busy-follower',
     'tool-put-split,tool-get-split,tool-put-features,tool-put-large,tool-put-lone',
     'tool-list,tool-list-scattered',
   ].join(),
