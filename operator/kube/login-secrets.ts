@@ -11,6 +11,7 @@ import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
 import {
+  ageFor,
   type SecretDecoder,
   SecretReader,
   secretsIn,
@@ -52,7 +53,8 @@ export class LoginSecrets {
     for (const { user, secret } of [...adminsOf(cluster), source]) {
       if (secret === undefined || found.has(secret)) continue;
       const place = { namespace, name: secret };
-      found.set(secret, await this.look(place, { user, ownerUid: uid }, signal));
+      const ageMs = ageFor(cluster, this.#reader.known(`${namespace}/${secret}`));
+      found.set(secret, await this.look(place, { user, ownerUid: uid }, signal, ageMs));
     }
     return found;
   }

@@ -9,6 +9,7 @@ import type { KubeAct } from '../model/action.ts';
 import type { ObservedObjects } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
+import { KubeError } from './kube-error.ts';
 import { isOrphanOf } from './name-holder.ts';
 import type { ObjectStore } from './object-store.ts';
 import type { ObjectWriter } from './object-writer.ts';
@@ -27,7 +28,11 @@ export async function adoptObject(
   signal: AbortSignal,
 ): Promise<void> {
   const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name };
-  const found = recordAt(await api.get(place, signal));
+  // The garbage collector may have deleted an object that is still cached.
+  const found = await api.get(place, signal).then(recordAt, (error: unknown) => {
+    if (error instanceof KubeError && error.isNotFound) return {};
+    throw error;
+  });
   if (!isOrphanOf(found, owner.name)) return;
   const seen = recordAt(found, 'metadata');
   const reference = {

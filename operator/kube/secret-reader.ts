@@ -1,5 +1,6 @@
 // Reads Secrets by name and caches them briefly, without an informer. The caller supplies the
 // decoder.
+import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type Json, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
@@ -95,6 +96,18 @@ export class SecretReader<Content> {
     const [key, { readAtMs }] = oldest;
     if (Math.abs(Date.now() - readAtMs) >= SECRET_UNUSED_MS) this.#known.delete(key);
   }
+}
+
+/**
+ * How old a cached Secret may be for this cluster. One that starts must not wait for those of an
+ * earlier cluster of its name, which the garbage collector has deleted since they were read.
+ */
+export function ageFor(
+  { metadata, status }: EtcdCluster,
+  known: { readonly ownerUid: string | undefined } | undefined,
+): number {
+  const isOfAnother = (known?.ownerUid ?? metadata.uid) !== metadata.uid;
+  return isOfAnother && status?.clusterID === undefined ? 0 : SECRET_AGE_MS;
 }
 
 export function secretsIn(namespace: string): Place {

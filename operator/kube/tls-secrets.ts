@@ -15,6 +15,7 @@ import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import {
+  ageFor,
   type SecretLook,
   SecretReader,
   secretsIn,
@@ -75,7 +76,8 @@ export class TlsSecrets {
     return new Map(
       await Promise.all(
         names.map(async (name): Promise<[string, ObservedSecret]> => {
-          return [name, await this.look({ namespace, name }, uid, signal)];
+          const ageMs = ageFor(cluster, this.#reader.known(`${namespace}/${name}`));
+          return [name, await this.look({ namespace, name }, uid, signal, ageMs)];
         }),
       ),
     );
@@ -86,8 +88,9 @@ export class TlsSecrets {
     place: { readonly namespace: string; readonly name: string },
     ownerUid: string | undefined,
     signal: AbortSignal,
+    ageMs?: number,
   ): Promise<ObservedSecret> {
-    return factsOf(await this.#reader.look(place, decodeSecret, signal), ownerUid);
+    return factsOf(await this.#reader.look(place, decodeSecret, signal, ageMs), ownerUid);
   }
 
   /** Returns the same object until the Secret changes. `secret` is "namespace/name". */

@@ -61,6 +61,15 @@ async function issueAll(): Promise<void> {
   for (const { metadata } of TEMPLATES) await issue(metadata.name);
 }
 
+it('does not show a new cluster the deleted Secrets of an earlier one', async () => {
+  await issueAll();
+  server.remove(`${SECRETS}/main-client-ca`);
+  const again = { ...CLUSTER, metadata: { ...CLUSTER.metadata, uid: 'u2' } };
+  const seen = await secrets.observe(again, soon());
+  expect(seen.get('main-client-ca')).toEqual({ kind: 'missing' });
+  expect(seen.get('main-server-tls')).toMatchObject({ kind: 'present', isOwn: false });
+});
+
 it('makes what is missing, owned by the cluster, and tells facts without a key', async () => {
   expect((await secrets.observe(CLUSTER, soon())).get('main-server-tls')).toEqual({
     kind: 'missing',
