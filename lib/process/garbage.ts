@@ -49,7 +49,6 @@ export function limitGarbage(garbageBytes: number, roomyBytes: number): void {
  */
 export function limitYoungBuffers(sizeBytes: number): void {
   youngBytes = sizeBytes;
-  setFlagsFromString('--expose-gc');
 }
 
 /** For code that allocates buffers, perhaps without returning to the event loop. */
@@ -68,7 +67,7 @@ export function collectIfDue(): void {
   leftBytes = Math.min(leftBytes, heldBytes);
   leftBufferBytes = Math.min(leftBufferBytes, bufferBytes);
   if (heldBytes - leftBytes < dueBytes / 2 && bufferBytes - leftBufferBytes < youngBytes) return;
-  collect ??= runInNewContext('gc') as Collect;
+  collect ??= openCollector();
   collect({ type: 'minor' });
   leftBufferBytes = getHeapStatistics().external_memory;
   leftBytes = usedBytes();
@@ -81,7 +80,7 @@ export function collectIfDue(): void {
 /** For a moment at which memory matters more than a pause. Needs `limitGarbage`. */
 export function collectNow(): void {
   if (allowanceBytes === Infinity) return;
-  collect ??= runInNewContext('gc') as Collect;
+  collect ??= openCollector();
   collect();
   try {
     cLibrary().trim();
@@ -103,6 +102,15 @@ export function residentBytes(): number {
     // It opens a file, and the process may have run out of descriptors.
     return Infinity;
   }
+}
+
+/** While a flag is changed, V8 rejects code caches. `limitGarbage` leaves this one set. */
+function openCollector(): Collect {
+  const isExposed = allowanceBytes < Infinity;
+  if (!isExposed) setFlagsFromString('--expose-gc');
+  const opened = runInNewContext('gc') as Collect;
+  if (!isExposed) setFlagsFromString('--no-expose-gc');
+  return opened;
 }
 
 /** JSON has large values as strings, on the heap. */

@@ -26,11 +26,12 @@ it.runIf(process.platform === 'linux')('returns freed buffers of a megabyte', as
   expect(Number.parseInt(printed, 10)).toBeGreaterThan(150e6);
 });
 
-it('collects dead buffers while they are young, also with much memory', async () => {
-  const script = `import { getHeapStatistics } from 'node:v8';
+it('collects dead buffers while they are young, with much memory and without losing code caches', async () => {
+  const script = `import { cachedDataVersionTag, getHeapStatistics } from 'node:v8';
     import { memoryBudgetOf } from './lib/base/memory-budget.ts';
     import { noteBuffers } from './lib/process/garbage.ts';
     import { keepToBudget } from './lib/process/memory-tuning.ts';
+    const tag = cachedDataVersionTag();
     keepToBudget(memoryBudgetOf(2 ** 40));
     let [least, most] = [Infinity, 0];
     for (let i = 0; i < 5000; i++) {
@@ -38,11 +39,12 @@ it('collects dead buffers while they are young, also with much memory', async ()
       const bytes = getHeapStatistics().external_memory;
       [least, most] = [Math.min(least, bytes), Math.max(most, bytes)];
     }
-    console.log(most - least);`;
+    console.log(most - least, tag === cachedDataVersionTag());`;
   const flags = [
     '--no-concurrent-array-buffer-sweeping',
     ...['--import=./test/support/ts-loader.mjs', '--input-type=module'],
   ];
   const printed = await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT });
   expect(Number.parseInt(printed, 10)).toBeLessThan(1.5 * YOUNG_BUFFER_BYTES);
+  expect(printed).toContain('true');
 });
