@@ -64,8 +64,9 @@ export class LoginSecrets {
     place: { readonly namespace: string; readonly name: string },
     { user, ownerUid }: { readonly user: string; readonly ownerUid: string | undefined },
     signal: AbortSignal,
+    ageMs?: number,
   ): Promise<ObservedLogin> {
-    const found = await this.#reader.look(place, loginOf(user), signal);
+    const found = await this.#reader.look(place, loginOf(user), signal, ageMs);
     if (found.kind !== 'present') return found;
     const { login: _, ownerUid: owner, ...facts } = found.content;
     return { kind: 'present', isOwn: owner === ownerUid, ...facts };
