@@ -346,7 +346,8 @@ export function whyUnfinished({ api, etcd, space }: World): string | undefined {
     ?.map(({ type, status, reason, message }) => `${type}=${status} ${reason} ${message}`)
     .join('\n');
   const progress = findCondition(conditions, 'Progressing');
-  if (api.cluster?.status?.opened !== undefined) return `ports are open: ${said}`;
+  // A switch of TLS continues when the cluster wakes.
+  if (replicas > 0 && api.cluster?.status?.opened !== undefined) return `ports are open: ${said}`;
   if (api.cluster?.status?.caRotation !== undefined) return `authorities change: ${said}`;
   if (replicas === 0) return api.pods.size > 0 ? `Pods at replicas 0: ${said}` : undefined;
   // A version that etcd does not allow, asked for in the storm, is a rest too, given a quorum.

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { runHistory } from './history.ts';
 
 const REGRESSIONS: readonly number[] = [
-  1, 2, 14, 27, 63, 92, 162, 237, 306, 1085, 1196, 1228, 3033, 100687, 201576, 201604, 201898,
-  300750, 301038,
+  1, 2, 14, 27, 63, 92, 162, 237, 306, 1085, 1196, 1228, 3033, 70023, 70104, 100687, 201576, 201604,
+  201898, 300750, 301038,
 ];
 
 describe('histories', () => {

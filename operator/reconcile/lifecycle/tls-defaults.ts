@@ -114,12 +114,11 @@ export function fillTls({ observed: { tlsFill } }: ClusterView): readonly Action
   return inChain('spec', [{ kind: 'fillTls', tls: tlsFill, event, refusal }]);
 }
 
-/** The Secrets of a section are read only once it is stored, so nothing else is decided before. */
+/** The Secrets of a section are read only once it is stored, so no cluster starts before that. */
 export function awaitSections(view: ClusterView): Step | undefined {
   const { observed, cluster } = view;
   const isMissing = (port: Surface): boolean =>
     observed.tlsFill?.[port] !== undefined && cluster.spec.tls?.[port] !== undefined;
-  if (!SURFACES.some(isMissing)) return undefined;
-  const reason = view.clusterId === undefined ? 'Creating' : 'Repairing';
-  return { actions: fillTls(view), reason, message: 'completing spec.tls' };
+  if (view.clusterId !== undefined || !SURFACES.some(isMissing)) return undefined;
+  return { actions: fillTls(view), reason: 'Creating', message: 'completing spec.tls' };
 }

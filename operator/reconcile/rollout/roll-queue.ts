@@ -20,8 +20,8 @@ export function rollStateOf(view: ClusterView): RollState {
 }
 
 /** The peers' move to TLS after an upgrade takes two rolls, for which a cluster keeps its slot. */
-function stateOfPeers({ cluster, context, observed, members }: ClusterView): RollState {
-  if (members.length === 0 || context.opened.includes('client')) return 'current';
+function stateOfPeers({ cluster, context, observed, spec }: ClusterView): RollState {
+  if (spec.replicas === 0 || context.opened.includes('client')) return 'current';
   if (context.opened.includes('peer')) return 'mixed';
   const isWanted = wantedEncryption(cluster.spec).includes('peer') || observed.tlsFill?.peer;
   return isWanted && !context.encrypted.includes('peer') ? 'old' : 'current';
