@@ -89,26 +89,26 @@ export class Issuer {
   readonly #kube: Kube;
   readonly #namespace: string;
   #authority: KeyPair | undefined;
-  /** Certificates that have been answered, by UID and generation. */
-  readonly #answered: Set<string>;
+  /** Names of Certificates that have been answered, by UID and generation. */
+  readonly #answered: Map<string, string>;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(kube: Kube, namespace: string) {
     this.#kube = kube;
     this.#namespace = namespace;
     this.#authority = undefined;
-    this.#answered = new Set();
+    this.#answered = new Map();
     this.#timer = undefined;
   }
 
-  /** With a new authority; certificates follow at once. */
-  async start(): Promise<void> {
+  /** With a new authority; certificates with these names follow at once. */
+  async start(renewed: RegExp = /./): Promise<void> {
     this.stop();
     const metadata = { name: 'issuer' };
     const wanted = { metadata, names: [], uses: ['sign'] as const, lifetimeMs: LIFETIME_MS };
     const commonName = `authority of ${Date.now()}`;
     this.#authority = await issueCertificate({ ...wanted, commonName }, undefined, Date.now());
-    this.#answered.clear();
+    for (const [id, name] of this.#answered) if (renewed.test(name)) this.#answered.delete(id);
     this.#look();
   }
 
@@ -132,7 +132,7 @@ export class Issuer {
       await this.#write(recordAt(certificate, 'spec'));
       const conditions = [{ type: 'Ready', status: 'True', message: 'up to date' }];
       await this.#kube.patch(`${path}/${name}/status`, { status: { conditions } });
-      this.#answered.add(uid);
+      this.#answered.set(uid, name);
     }
   }
 

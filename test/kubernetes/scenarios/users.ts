@@ -9,6 +9,7 @@ import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { until } from '../../support/until.ts';
+import { Issuer, installCertManager } from '../issuer.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 import { Watcher } from '../watcher.ts';
@@ -227,6 +228,66 @@ const limited: Scenario = {
   },
 };
 
+const issued: Scenario = {
+  id: 'S23e',
+  title: "an EtcdUser's Secret suffices with cert-manager, its next CA, and then with passwords",
+  // S22d begins without cert-manager.
+  isAlone: true,
+  needs: ['operator'],
+  play: async (stage) => {
+    const { kube } = stage.world;
+    const users = `/apis/etcd-ts.io/v1alpha1/namespaces/${stage.namespace}/etcdusers`;
+    await installCertManager(kube);
+    const issuer = new Issuer(kube, stage.namespace);
+    await issuer.start();
+    try {
+      await stage.startOperator();
+      const stringData = { password: 'mine\n' };
+      await kube.create(`${stage.core}/secrets`, { metadata: { name: 'mine' }, stringData });
+      const client = { certManager: { issuerRef: { name: 'ours' } }, reloadWithin: '5s' };
+      const auth = { enabled: true, rootSecretRef: { name: 'mine' } };
+      await stage.create({ replicas: 1, tls: { client }, auth });
+      const permissions = [{ prefix: WRITTEN_PREFIX }];
+      const user = {
+        apiVersion: 'etcd-ts.io/v1alpha1',
+        kind: 'EtcdUser',
+        metadata: { name: 'app' },
+      };
+      const spec = { clusterName: 'main', permissions, passwordSecret: { name: 'mine' } };
+      const tooShort = { ...spec, certificate: { duration: '59m' } };
+      await rejects(kube.create(users, { ...user, spec: tooShort }), /between 1h and/);
+      await kube.create(users, { ...user, spec });
+      const first = await callWith(stage, 'app-etcd');
+      await stage.ready(1, 150_000);
+      await userSays(stage, `${users}/app`, 'UserReady');
+      strictEqual(await put(stage, first, `${WRITTEN_PREFIX}app`), '');
+      match(await put(stage, first, '/other'), /permission denied/);
+
+      // Only the cluster's own certificates are renewed; the operator has to ask for the user's.
+      await issuer.start(/-issued$/);
+      const hasMoved = async () => {
+        const now = await callWith(stage, 'app-etcd');
+        const isDone = !now.ca.includes(first.ca) && !stage.cluster().status.caRotation;
+        return isDone && (await put(stage, now, `${WRITTEN_PREFIX}app`)) === '' ? now : undefined;
+      };
+      const tls = await until('the user has only the new CA', hasMoved, 300_000);
+
+      const credentials = { user: 'app', password: 'mine' };
+      stage.observer.probes.logIn(credentials);
+      await stage.patch({ tls: { client: { ignoreCommonName: true } } });
+      await stage.ready(1, 150_000);
+      const program = new EtcdClient({ endpoints: secureUrlsOf(stage), tls, credentials });
+      await program.kv.put(`${WRITTEN_PREFIX}app`, '').finally(() => program.close());
+      match(await put(stage, tls, `${WRITTEN_PREFIX}app`), /user name is empty/);
+      stage.writer.start();
+      await stage.within(60_000, 'a write is acknowledged', () => stage.writer.ledger.count > 0);
+      return '';
+    } finally {
+      issuer.stop();
+    }
+  },
+};
+
 /** The client retries a rate refusal, so these need more time than they get at 20 a second. */
 async function readMany(stage: Stage, tls: TlsOptions, key: string) {
   const client = new EtcdClient({ endpoints: secureUrlsOf(stage).slice(0, 1), tls });
@@ -287,4 +348,4 @@ async function withClient<T>(
   }
 }
 
-export const USER_SCENARIOS: readonly Scenario[] = [switchedOn, tenants, limited];
+export const USER_SCENARIOS: readonly Scenario[] = [switchedOn, tenants, limited, issued];
