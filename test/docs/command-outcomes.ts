@@ -21,8 +21,12 @@ const lines = (count: number, pattern: string): string =>
 const soon = (outcome: string): string => `outcome() { ${outcome}; }; eventually outcome`;
 const voters = (count: number): string =>
   `[ $(ctl member list | grep -c 'started.*false$') = ${count} ] && ${is('.status.readyReplicas', count)}`;
+const FILES = '--cacert=ca.crt --cert=tls.crt --key=tls.key';
+const FETCH_FILES = `for file in ca.crt tls.crt tls.key; do
+  kubectl get secret main-client-tls -o "jsonpath={.data.\${file/./\\\\.}}" | base64 -d >$file
+done`;
 const logsIn = (password: string): string =>
-  `etcdctl --endpoints=$(main '.status.endpoints[0]') --user=root:${password} get greeting | grep hello`;
+  `etcdctl --endpoints=$(main '.status.endpoints[0]') ${FILES} --user=root:${password} get greeting | grep hello`;
 const PAUSED = `main .status.conditions | grep '"reason":"Paused"'`;
 const NO_PODS = '[ -z "$(uids pods)" ]';
 const KEPT = 'ctl get greeting | grep hello';
@@ -87,7 +91,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
   users: [
     ['create secret', 'kubectl get secret etcd-root -o yaml | grep $(printf change-me | base64)'],
     ['"enabled":true', is('.spec.auth.enabled', 'true')],
-    ['condition=Authenticated', `${logsIn('change-me')} && ! ${logsIn('another')}`],
+    ['condition=Authenticated', `${logsIn('change-me')} && ! ${logsIn('another')}`, FETCH_FILES],
     ['Authenticated', prints('[a-z]')],
     ['patch secret', `${soon(logsIn('another'))}; ! ${logsIn('change-me')}`],
     ['"enabled":false', soon(`ctl auth status | grep 'Status: false'`)],
