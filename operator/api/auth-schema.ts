@@ -5,7 +5,9 @@ import { flag, record, type Schema } from './schema.ts';
 export const AUTH_SCHEMA: Schema = record(
   "etcd's users and roles. Create users with EtcdUser objects, or with etcdctl.",
   {
-    enabled: flag('Enables authentication. Disabling it keeps users and roles.'),
+    enabled: flag(
+      'Enables authentication. Only false disables it again, which keeps users and roles.',
+    ),
     endRevokedStreams: flag(
       'Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams).',
     ),

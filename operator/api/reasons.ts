@@ -281,7 +281,8 @@ export const EVENT_REASONS = {
   PodNotCreated:
     'The API server refuses to create a Pod (a quota, a policy, a webhook). The operator retries.',
   PodDeleted: 'A Pod was deleted; the message says why.',
-  SpecCompleted: 'The operator wrote the defaults of spec.tls into the spec.',
+  SpecCompleted:
+    'The operator wrote the defaults of spec.tls into the spec, or wrote again what it had lost.',
   PodUpdated: 'Labels or annotations of a running Pod were changed.',
   VolumeCreated: 'A PersistentVolumeClaim was created.',
   VolumeNotCreated: 'The API server refuses to create a volume. The operator retries.',

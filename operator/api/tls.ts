@@ -10,6 +10,9 @@ export type Surface = (typeof SURFACES)[number];
 
 type TlsSpec = NonNullable<EtcdClusterSpec['tls']>;
 
+/** What the operator writes into a spec, as a merge patch. */
+export type SpecFill = Pick<EtcdClusterSpec, 'auth'> & { readonly tls?: TlsFill };
+
 /** A merge patch of spec.tls, in which null removes `auto`. */
 export type TlsFill = Pick<TlsSpec, 'default'> & {
   readonly [Port in Surface]?: Omit<NonNullable<TlsSpec[Port]>, 'auto'> & {

@@ -48,10 +48,10 @@ async function changeOther(
       return await setFinalizer(writer, cluster, true);
     case 'removeFinalizer':
       return await setFinalizer(writer, cluster, false);
-    case 'fillTls': {
+    case 'fillSpec': {
       // The resource version protects a section that the user has just written.
       const { name, uid = '', resourceVersion } = cluster.metadata;
-      const patch = { metadata: { resourceVersion }, spec: { tls: change.tls } };
+      const patch = { metadata: { resourceVersion }, spec: change.spec };
       return await writer.patch('EtcdCluster', { namespace, name, uid }, patch);
     }
     case 'answerRequest':

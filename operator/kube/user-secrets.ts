@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdUser, usernameOf, userRequestName, userSecretName } from '../api/etcd-user.ts';
 import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
-import { encryptionOf, tlsSecretNames, wantedEncryption } from '../api/tls.ts';
+import { encryptionOf, tlsSecretNames, usedSections, wantedEncryption } from '../api/tls.ts';
 import { fingerprintsOf, type Inspected, inspect, signerOf } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { ObservedSecret } from '../model/secrets.ts';
@@ -71,6 +71,7 @@ export class UserSecretStore {
       server: await look(names.server),
       caller: await look(secretRef === undefined ? names.client : names.server),
       issuer: await this.#issuerOf(user, cluster, signal),
+      ...(usedSections(cluster, cluster.spec.tls).peer && { peer: await look(names.peer) }),
     };
     if (certManager === undefined) return { ...seen, ...tls };
     const place = { namespace, name: userRequestName(user) };
@@ -94,7 +95,8 @@ export class UserSecretStore {
     const body = withExtras({ metadata, data }, act.extras, before && extrasIn(before.raw));
     const { api } = this.#parts;
     const place = secretsIn(namespace);
-    const type = 'tls.crt' in data ? 'kubernetes.io/tls' : 'kubernetes.io/basic-auth';
+    const login = 'password' in data ? 'kubernetes.io/basic-auth' : 'Opaque';
+    const type = 'tls.crt' in data ? 'kubernetes.io/tls' : login;
     const answer =
       before === undefined
         ? await api.create(place, { apiVersion: 'v1', kind: 'Secret', type, ...body }, signal)

@@ -7,8 +7,9 @@ import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
+import { SURFACES } from '../api/tls.ts';
 import { isOurRepository } from '../api/versions.ts';
-import { recordAt } from '../kube/decode.ts';
+import { type Json, recordAt } from '../kube/decode.ts';
 import { type LostField, lostFields, PREVIOUS_RELEASE } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
@@ -68,7 +69,7 @@ export const rollBackCommand: Command = command(
     const rolled = await roll(
       workplace,
       cluster,
-      { image: { tag, digest: digest || null } },
+      { image: { tag, digest: digest || null }, ...withSources(cluster) },
       flags,
     );
     if (!flags.bool('wait')) return;
@@ -79,6 +80,16 @@ export const rollBackCommand: Command = command(
     writeOut(`all members of ${name} run ${image}\n`);
   },
 );
+
+/** The previous release requires a source of certificates even for a disabled port. */
+function withSources({ spec }: EtcdCluster): Json {
+  const bare = SURFACES.filter((port) => {
+    const { enabled, auto, secretRef, certManager } = spec.tls?.[port] ?? {};
+    return enabled === false && (auto ?? secretRef ?? certManager) === undefined;
+  });
+  const tls = Object.fromEntries(bare.map((port) => [port, { auto: true }]));
+  return bare.length === 0 ? {} : { tls };
+}
 
 function whyNotManaged({ spec, status }: EtcdCluster): string | undefined {
   if (spec.paused === true) return 'it is paused';

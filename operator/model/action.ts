@@ -11,7 +11,7 @@ import type {
 } from '../api/kube-objects.ts';
 import type { ObjectMeta, StringMap } from '../api/meta.ts';
 import type { EventReason } from '../api/reasons.ts';
-import type { TlsFill } from '../api/tls.ts';
+import type { SpecFill } from '../api/tls.ts';
 import type { AuthCall } from './auth.ts';
 import type { AgentPod } from './backups.ts';
 import type { CertificateRequest } from './cert-manager.ts';
@@ -34,7 +34,7 @@ export interface Named {
 /** An action without its Event. */
 type Act =
   | { readonly kind: 'addFinalizer' | 'removeFinalizer' }
-  | { readonly kind: 'fillTls'; readonly tls: TlsFill }
+  | { readonly kind: 'fillSpec'; readonly spec: SpecFill }
   /** Removes a request annotation from the EtcdCluster. The event is the response. */
   | { readonly kind: 'answerRequest'; readonly annotation: string }
   | { readonly kind: 'createMember'; readonly member: EtcdMember }

@@ -70,7 +70,7 @@ export type UserIssuer =
   | { readonly kind: 'issued'; readonly secret: string; readonly certificate: CertificateFacts }
   | { readonly kind: 'none'; readonly problem: string };
 
-/** The Secrets that concern a user. The last four are read only if the client port has TLS. */
+/** The Secrets that concern a user. The last five are read only if the client port has TLS. */
 export interface UserSecrets {
   readonly secret: Unread | UserSecret;
   readonly given?: GivenPassword;
@@ -79,6 +79,8 @@ export interface UserSecrets {
   /** The operator's client certificate. In a rotation, users change their CA when it does. */
   readonly caller?: ObservedSecret;
   readonly issuer?: UserIssuer;
+  /** The Secret that members mount for the peer port, if that has TLS. */
+  readonly peer?: ObservedSecret;
   /** The user's Certificate, with cert-manager. */
   readonly request?: ObservedRequest;
 }

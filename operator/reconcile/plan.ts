@@ -27,7 +27,7 @@ import { answerRecoveryRequest } from './lifecycle/recovery.ts';
 import { reconcileRestoreObjects } from './lifecycle/restore-fetch.ts';
 import { hibernatedForRestore } from './lifecycle/restore-in-place.ts';
 import { answerRestoreRequest } from './lifecycle/restore-request.ts';
-import { awaitSections, fillTls } from './lifecycle/tls-defaults.ts';
+import { awaitSections, fillSpec } from './lifecycle/spec-fill.ts';
 import { disarmLeftovers } from './members/corrupt.ts';
 import { cleanUpRemoved } from './members/removal.ts';
 import { adoptMembers } from './objects/adopt.ts';
@@ -144,7 +144,7 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
   if (earlier !== undefined) return onlyStep(earlier);
   const records = recordMembers(view);
   const upkeep = [
-    ...fillTls(view),
+    ...fillSpec(view),
     ...adoptLate(view),
     ...records,
     ...reconcileServices(view),

@@ -11,7 +11,7 @@ import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
 import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
 import { withRunningSchemes } from './lifecycle/running-schemes.ts';
-import { withTlsDefaults } from './lifecycle/tls-defaults.ts';
+import { withKeptAuth, withTlsDefaults } from './lifecycle/spec-fill.ts';
 import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
 import { continuedPods } from './view/ownership.ts';
 import { withSourceList } from './view/source.ts';
@@ -31,7 +31,7 @@ export function prepare(stored: Observed, nowMs: number): Observed {
 /** The defaults of spec.tls may break a rule, and are not written into an invalid spec. */
 function withCompleteSpec(stored: Observed): Observed {
   if (stored.invalidSpec !== undefined) return stored;
-  const complete = withTlsDefaults(stored);
+  const complete = withKeptAuth(withTlsDefaults(stored));
   const valid = withValidSpec(complete.cluster);
   return valid.invalidSpec === undefined ? complete : { ...stored, ...valid };
 }

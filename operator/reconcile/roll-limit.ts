@@ -42,7 +42,7 @@ export function planWithinLimit(
   const result = plan({ ...observed, isRollQueued }, nowMs);
   const state = nextState(before, result, slots);
   const isAdmitted = isRollQueued && state === 'rolling';
-  const fills = result.actions.some(({ kind }) => kind === 'fillTls');
+  const fills = result.actions.some(({ kind }) => kind === 'fillSpec');
   const next = `${metadata.uid}/${(metadata.generation ?? 0) + 1}`;
   // A round may still see the object from before the write.
   const isFilled = fills || record?.filled === next;

@@ -54,7 +54,7 @@ export function execute(
     if (chain !== undefined && ended.has(chain)) continue;
     const isStale = seen.metadata.resourceVersion !== world.api.cluster?.metadata.resourceVersion;
     const problem =
-      kind === 'fillTls' && isStale
+      kind === 'fillSpec' && isStale
         ? 'conflict'
         : attempt(world, action, interference.failureChance);
     trace.push(`${kind}: ${event.message}${problem === undefined ? '' : ` (${problem})`}`);
@@ -119,8 +119,8 @@ function writeStatus({ api }: World, plan: Plan, seen: EtcdCluster): void {
 export function perform(world: World, action: Action): string | undefined {
   const { api, etcd, nowMs } = world;
   switch (action.kind) {
-    case 'fillTls':
-      api.editSpec((spec) => mergePatch(spec, { tls: action.tls }));
+    case 'fillSpec':
+      api.editSpec((spec) => mergePatch(spec, action.spec));
       return undefined;
     case 'addFinalizer':
       return setFinalizers(world, [CLUSTER_FINALIZER]);

@@ -164,8 +164,24 @@ it.each([
   expect(secured(world).status).toBe('True');
 });
 
-it('a port that opted out gets no certificates', () => {
+it('authentication stays on when the spec loses it, until it says false', () => {
+  const world = settled(AUTH_SPEC);
+  world.api.editSpec(() => ({ replicas: 3 }));
+  for (let count = 0; count < 10; count++) {
+    round(world);
+    expect(world.users.isEnabled).toBe(true);
+  }
+  expect(world.api.cluster.spec.auth).toEqual(AUTH_SPEC.auth);
+  patch(world, { auth: { enabled: false } });
+  settle(world, []);
+  patch(world, { auth: null });
+  settle(world, []);
+  expect([world.users.isEnabled, world.api.cluster.spec.auth]).toEqual([false, undefined]);
+});
+
+it('a port that opted out gets no certificates, and no field that would outlast the opt-out', () => {
   const { api } = settled({ tls: { client: { enabled: false } } });
+  expect(api.cluster.spec.tls).toEqual({ client: { enabled: false }, peer: AUTO });
   expect([...api.secrets.keys()].filter((name) => !name.includes('peer'))).toEqual([]);
 });
 

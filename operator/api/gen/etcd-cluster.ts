@@ -235,7 +235,7 @@ export interface EtcdClusterSpec {
   };
   /** etcd's users and roles. Create users with EtcdUser objects, or with etcdctl. */
   readonly auth?: {
-    /** Enables authentication. Disabling it keeps users and roles. */
+    /** Enables authentication. Only false disables it again, which keeps users and roles. */
     readonly enabled?: boolean;
     /** Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams). */
     readonly endRevokedStreams?: boolean;

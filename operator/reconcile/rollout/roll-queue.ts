@@ -23,7 +23,7 @@ export function rollStateOf(view: ClusterView): RollState {
 function stateOfPeers({ cluster, context, observed, spec }: ClusterView): RollState {
   if (spec.replicas === 0 || context.opened.includes('client')) return 'current';
   if (context.opened.includes('peer')) return 'mixed';
-  const isWanted = wantedEncryption(cluster.spec).includes('peer') || observed.tlsFill?.peer;
+  const isWanted = wantedEncryption(cluster.spec).includes('peer') || observed.specFill?.tls?.peer;
   return isWanted && !context.encrypted.includes('peer') ? 'old' : 'current';
 }
 

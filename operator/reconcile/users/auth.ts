@@ -8,7 +8,9 @@
 
 import {
   adminsOf,
+  callsAsRoot,
   hasAuth,
+  issuesJwts,
   keepsTokens,
   OPERATOR_USER,
   operatorSecretName,
@@ -106,7 +108,8 @@ function callsToKeep(
   const isNeeded =
     calls.some((each) => each.call === 'userPassword') ||
     accounts.get(OPERATOR_USER)?.roles !== undefined;
-  if (isEnabled && keepsTokens(cluster) && !isNeeded) return [];
+  const isSpared = keepsTokens(cluster) || (issuesJwts(cluster) && callsAsRoot(cluster));
+  if (isEnabled && isSpared && !isNeeded) return [];
   // Record it in the status first, so that the operator knows to disable it if the spec is
   // reverted.
   const isRecorded = cluster.status?.authEnabled === true;

@@ -1,6 +1,6 @@
 // Plans an EtcdUser: takes the observed state and the time, and returns actions and the status.
 //
-//    finalizer -> name recorded -> mark -> Secret -> role with its permissions -> user with the role
+//    finalizer -> name recorded -> mark -> role with its permissions -> Secret -> user with the role
 //
 // judgeUser checks the cached objects first, so that etcd is queried only for valid users.
 
@@ -30,6 +30,13 @@ import { overlap, permissionsOf } from './permissions.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 import { problemWithTls } from './user-certificate.ts';
 
+/** The calls that change what a user may do, and need no password. */
+const RIGHTS: readonly AuthCall['call'][] = [
+  'roleAdd',
+  'roleRevoke',
+  'roleGrant',
+  'userRevokeRole',
+];
 const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created' };
 
 /** Plans from cached objects alone. Returns undefined if etcd has to be queried. */
@@ -68,11 +75,13 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const isEarly = secret.kind === 'missing' && !getsPassword && seen.account.roles === undefined;
   const changes = isEarly ? [] : callsForTenant(account, wanted, seen.account);
   const calls = isEarly ? [] : [...changes, ...tenancy.calls];
-  // A Certificate that is refused must not hold up a change of permissions.
+  // A Secret or Certificate that is refused must not hold up a change of permissions.
+  const rights = calls.filter(({ call }) => RIGHTS.includes(call));
   const requests = writes.filter(({ kind }) => kind === 'applyCertificate');
   const acts = [
+    ...rights.map(actOf),
     ...writes.filter((act) => !requests.includes(act)),
-    ...calls.map(actOf),
+    ...calls.filter((call) => !rights.includes(call)).map(actOf),
     ...requests,
   ];
   const [next] = acts;

@@ -6,6 +6,7 @@ import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { commonNameOf, userRequestName, userSecretName } from '../../api/etcd-user.ts';
 import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
+import { memberSetting } from '../../api/member-setting.ts';
 import { formatTime } from '../../api/time.ts';
 import { encryptionOf, tlsSecretNames } from '../../api/tls.ts';
 import { normal } from '../../model/action.ts';
@@ -35,7 +36,7 @@ export function changeOfTls(seen: Seen, cluster: EtcdCluster, nowMs: number): Ch
 
 function whyIssue(seen: Seen, server: Leaf, nowMs: number): string | undefined {
   const { user, cluster, secret, issuer } = seen;
-  if (issuer === undefined || issuer.kind === 'none') return undefined;
+  if (issuer === undefined || issuer.kind === 'none' || whyWithheld(seen)) return undefined;
   const signer = issuer.kind === 'key' ? issuer.signer : issuer.certificate.signer;
   if (!server.trusted.includes(signer)) return undefined;
   if (secret.kind !== 'present' || secret.certificate === undefined) return 'issued a certificate';
@@ -61,7 +62,7 @@ export function requestOf(seen: Seen, cluster: EtcdCluster): readonly UserAct[] 
   const { user, request } = seen;
   const issuerRef = cluster.spec.tls?.client?.certManager?.issuerRef;
   const signer = leafIn(seen.caller)?.certificate.signer;
-  if (issuerRef === undefined || signer === undefined) return [];
+  if (issuerRef === undefined || signer === undefined || whyWithheld(seen)) return [];
   const certificate = buildUserRequest(user, issuerRef, signer);
   const { name, annotations } = certificate.metadata;
   const isOutdated =
@@ -106,7 +107,26 @@ function flawOf(
   return `tls.crt has the common name "${found}"`;
 }
 
-function whyNotIssued({ user, issuer, request }: Seen, { spec }: EtcdCluster): string {
+/** A certificate that the peer port accepts would let its holder read and write everything. */
+function whyWithheld(seen: Seen): string | undefined {
+  const { user, cluster, peer } = seen;
+  if (cluster === undefined || peer === undefined) return undefined;
+  if (peer.kind !== 'present') return 'waiting for the certificate of the peer port';
+  if (leafIn(seen.server)?.trusted.some((print) => peer.trusted.includes(print)) !== true)
+    return undefined;
+  const names = memberSetting(cluster, 'peer-cert-allowed-cn')?.split(',');
+  // The certificates of users have no host names.
+  const isKeptOut =
+    Boolean(memberSetting(cluster, 'peer-cert-allowed-hostname')) ||
+    (names !== undefined && names[0] !== '' && !names.includes(commonNameOf(user)));
+  if (isKeptOut) return undefined;
+  return 'the peer port trusts the CA of clients, so a certificate would give access to all keys. Replace spec.tls.peer with auto: true, or another CA';
+}
+
+function whyNotIssued(seen: Seen, { spec }: EtcdCluster): string {
+  const { user, issuer, request } = seen;
+  const withheld = whyWithheld(seen);
+  if (withheld !== undefined) return withheld;
   if (request?.kind === 'notInstalled') return 'cert-manager is not installed';
   const certificate = `Certificate ${userRequestName(user)}`;
   if (request?.kind === 'unknown') return `${certificate}: ${request.message}`;

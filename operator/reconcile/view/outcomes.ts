@@ -226,8 +226,8 @@ function subjectOf(action: Action): Subject | undefined {
         : undefined;
     case 'answerRequest':
       return { object: `Annotation ${action.annotation}`, wanted: action.kind };
-    case 'fillTls':
-      return { object: 'Field spec.tls', wanted: fingerprint(action.tls) };
+    case 'fillSpec':
+      return { object: 'Spec', wanted: fingerprint(action.spec) };
     case 'addFinalizer':
     case 'removeFinalizer':
       return { object: 'EtcdCluster', wanted: action.kind };

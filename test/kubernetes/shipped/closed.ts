@@ -1,5 +1,5 @@
-// The README's cluster is closed on both ports, and a cluster of release 0.7.0 stays open through an
-// upgrade. Neither changes when its spec or status is lost, or Helm upgrades it.
+// The README's cluster is closed on both ports, and a cluster of release 0.7.0 stays open through
+// an upgrade. Neither changes when its spec or status is lost, or Helm upgrades it.
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { builtRelease } from '../../support/releases.ts';

@@ -77,6 +77,23 @@ describe.each(Object.entries(SOURCES))('with %s', (_name, source) => {
     },
   );
 
+  it('has no certificate that the peer port would accept', async () => {
+    await begin(source);
+    bench.cluster.spec.tls.peer = { secretRef: { name: 'mine' } };
+    bench.edit('main-peer-tls', bench.stored('main-server-tls'));
+    expect((await bench.reconcile()).at(-1)).toBe('CertificateMissing');
+    expect(bench.message).toContain('the peer port trusts the CA of clients');
+    expect([bench.object()?.data['tls.key'], request()]).toEqual([undefined, undefined]);
+    bench.cluster.spec.options = { extraArgs: ['--peer-cert-allowed-cn=ada'] };
+    expect((await bench.reconcile()).at(-1)).toBe('CertificateMissing');
+    bench.cluster.spec.options = { extraArgs: ['--peer-cert-allowed-cn=peer'] };
+    await settle();
+    bench.cluster.spec.options = {};
+    const other = await newAuthority('peers');
+    bench.edit('main-peer-tls', filesOf(await sign(other, {}), [other]));
+    await settle({ certificate: { duration: '24h' } });
+  });
+
   it('has the files before the endpoint changes to TLS, and no expiry after it changes back', async () => {
     await begin(source);
     bench.cluster.status.encrypted = [];
@@ -165,6 +182,15 @@ it('says what is missing without the key of a CA, and accepts a certificate inst
   bench.edit('ada-etcd', filesOf(await sign(authority, { commonName: 'ada' }), [authority]));
   expect(await bench.reconcile()).toEqual(['UserReady']);
   expect(await bench.reconcile({}, Date.now() + 901 * DAY_MS)).toEqual(['CertificateMissing']);
+});
+
+it('a user of release 0.7.0 with its own certificate gets a Secret to put it in', async () => {
+  await begin(SOURCES.secretRef);
+  delete bench.object('mine').data['ca.key'];
+  bench.account = { roles: ['ada'], permissions: [], hasNoPassword: true };
+  await bench.reconcile();
+  // The API server refuses the other types without their keys.
+  expect([bench.object().type, bench.stored().password]).toEqual(['Opaque', undefined]);
 });
 
 it("signs with OpenSSL's RSA CA, and a member lets both kinds of certificate in", async () => {

@@ -51,6 +51,15 @@ it('names the harmless fields that are dropped', async () => {
   ]);
 });
 
+it('gives a disabled port the source that the previous release requires', async () => {
+  rig.put(STATUS, { tls: { client: { enabled: false }, peer: { secretRef: { name: 'own' } } } });
+  await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
+  expect(rig.cluster.spec.tls).toEqual({
+    client: { enabled: false, auto: true },
+    peer: { secretRef: { name: 'own' } },
+  });
+});
+
 it('a rollback is refused while a user takes its password from another Secret', async () => {
   rig.put(STATUS);
   rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers', {

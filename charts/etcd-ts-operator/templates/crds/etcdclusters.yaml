@@ -5232,7 +5232,9 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Enables authentication. Disabling it keeps users and roles.
+                      description: >-
+                        Enables authentication. Only false disables it again, which keeps users and
+                        roles.
                     endRevokedStreams:
                       type: boolean
                       description: >-

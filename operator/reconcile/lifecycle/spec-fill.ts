@@ -1,5 +1,6 @@
-// Decides what a port without a section in spec.tls gets, and writes that into the spec once. A
-// default of the schema would also apply on reading, and lock out the clients of running clusters.
+// Completes a spec, so that a new cluster is closed and a running one stays as it is. A default of
+// the schema would also apply on reading, and lock out the clients of running clusters. A port
+// without a section in spec.tls gets:
 //
 //    a new cluster                      auto
 //    a port that runs with TLS          its last section
@@ -26,7 +27,7 @@ import { runningScheme } from './running-schemes.ts';
 
 type Section = NonNullable<NonNullable<EtcdClusterSpec['tls']>['client']>;
 
-/** Completes spec.tls, and notes in `tlsFill` what the stored spec lacks. */
+/** Completes spec.tls, and notes in `specFill` what the stored spec lacks. */
 export function withTlsDefaults(observed: Observed): Observed {
   const { cluster } = observed;
   const given = cluster.spec.tls ?? {};
@@ -35,7 +36,10 @@ export function withTlsDefaults(observed: Observed): Observed {
     const section = sectionOf(observed, port);
     if (section === undefined || section === given[port]) continue;
     tls = { ...tls, [port]: section };
-    fill = { ...fill, [port]: { auto: null, ...section } };
+    // A server-side apply that removes the opt-out would leave `auto` behind, and close the port.
+    const isOptOut = section.enabled === false && given[port]?.auto === undefined && section.auto;
+    const isPlain = (runningScheme(observed, port) ?? 'http') === 'http';
+    if (!isOptOut || !isPlain) fill = { ...fill, [port]: { auto: null, ...section } };
   }
   const plain = SURFACES.filter((port) => tls[port] === undefined);
   if (plain.length > 0 && given.default !== 'PlainText') {
@@ -45,7 +49,7 @@ export function withTlsDefaults(observed: Observed): Observed {
   return {
     ...observed,
     cluster: { ...cluster, spec: { ...cluster.spec, tls } },
-    ...(Object.keys(fill).length > 0 && { tlsFill: fill }),
+    ...(Object.keys(fill).length > 0 && { specFill: { tls: fill } }),
   };
 }
 
@@ -106,19 +110,33 @@ function fillOfPlain({ cluster, pods, secrets }: Observed, plain: readonly Surfa
   };
 }
 
-export function fillTls({ observed: { tlsFill } }: ClusterView): readonly Action[] {
-  if (tlsFill === undefined) return [];
-  const text = JSON.stringify(tlsFill, (_, value: unknown) => value ?? undefined);
-  const event = normal('SpecCompleted', `set spec.tls to ${text}`);
-  const refusal = warning('WriteRefused', 'spec.tls was not completed');
-  return inChain('spec', [{ kind: 'fillTls', tls: tlsFill, event, refusal }]);
+/**
+ * Only `enabled: false` turns authentication off. A spec that has merely lost the field, as by
+ * `kubectl replace`, would give every EtcdUser's certificate all rights.
+ */
+export function withKeptAuth(observed: Observed): Observed {
+  const { cluster, specFill } = observed;
+  const last = lastValidSpec(cluster)?.auth;
+  const isLost = cluster.spec.auth?.enabled === undefined && last?.enabled === true;
+  if (!isLost || cluster.status?.authEnabled !== true) return observed;
+  const auth = { ...last, ...cluster.spec.auth };
+  const spec = { ...cluster.spec, auth };
+  return { ...observed, cluster: { ...cluster, spec }, specFill: { ...specFill, auth } };
+}
+
+export function fillSpec({ observed: { specFill } }: ClusterView): readonly Action[] {
+  if (specFill === undefined) return [];
+  const text = JSON.stringify(specFill, (_, value: unknown) => value ?? undefined);
+  const event = normal('SpecCompleted', `added ${text} to the spec`);
+  const refusal = warning('WriteRefused', 'the spec was not completed');
+  return inChain('spec', [{ kind: 'fillSpec', spec: specFill, event, refusal }]);
 }
 
 /** The Secrets of a section are read only once it is stored, so no cluster starts before that. */
 export function awaitSections(view: ClusterView): Step | undefined {
   const { observed, cluster } = view;
   const isMissing = (port: Surface): boolean =>
-    observed.tlsFill?.[port] !== undefined && cluster.spec.tls?.[port] !== undefined;
+    observed.specFill?.tls?.[port] !== undefined && cluster.spec.tls?.[port] !== undefined;
   if (view.clusterId !== undefined || !SURFACES.some(isMissing)) return undefined;
-  return { actions: fillTls(view), reason: 'Creating', message: 'completing spec.tls' };
+  return { actions: fillSpec(view), reason: 'Creating', message: 'completing spec.tls' };
 }
