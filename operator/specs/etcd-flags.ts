@@ -19,7 +19,7 @@ import { outsideUrl } from './member-service.ts';
 import { tlsArgs } from './tls-files.ts';
 
 /** A subdirectory, because the volume's root may hold lost+found, which etcd treats as damage. */
-export const DATA_DIRECTORY: string = `${DATA_MOUNT}/data`;
+const DATA_DIRECTORY: string = `${DATA_MOUNT}/data`;
 
 export function etcdArgs(context: ClusterContext, place: MemberPlace): readonly string[] {
   const outside = outsideUrl(context, place);
