@@ -13,6 +13,8 @@ main() { kubectl get etcdcluster main -o "jsonpath={$1}"; }
 ready() { kubectl wait --for=condition=Ready --timeout=3m etcdcluster/main; }
 ctl() { kubectl etcd-ts run main -- "$@"; }
 uids() { kubectl get "$1" -l etcd-ts.io/cluster=main -o 'jsonpath={range .items[*]}{.metadata.uid}{"\\n"}{end}'; }
+# Stands in for the garbage collector, which the API server on loopback lacks.
+collect() { kubectl delete secrets -l etcd-ts.io/cluster=main; }
 renewed() { ready && ! uids "$1" | grep -f before && ctl get greeting | grep hello; }
 `;
 
@@ -73,7 +75,7 @@ export const OPERATOR_STEPS: readonly OperatorStep[] = [
     'tls',
     'Secured',
     prints('[a-z]'),
-    `kubectl delete pvc -l etcd-ts.io/cluster=main
+    `kubectl delete pvc -l etcd-ts.io/cluster=main; collect
 kubectl patch --local -f manifests/samples/three-members.yaml --type=merge -o yaml -p '${block('docs/operator/tls.md', 'spec:').text.replace(/#.*/g, '')}' | kubectl apply -f -; ready`,
   ),
   step('tls', 'rotate-ca', 'main .status.conditions | grep Overlap'),

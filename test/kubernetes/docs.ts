@@ -50,7 +50,7 @@ async function typeAll(stage: DocsStage, kubelet: LoopbackKubelet): Promise<void
     if (!(await tally.run(`${page}: ${command}`, () => sh(script).then(() => '')))) break;
   }
   // With its volumes: a new one would find those of several.
-  await sh('discard; eventually "! uids pods | grep ."');
+  await sh('discard; collect; eventually "! uids pods | grep ."');
   await operator.process.stop();
 }
 
