@@ -114,3 +114,22 @@ function namesOf({ subjectAltName = '' }: X509Certificate): readonly string[] {
 function fingerprintOf(text: string): string {
   return text.replaceAll(':', '').toLowerCase();
 }
+
+/**
+ * The fingerprints of the CAs in `bundle` whose certificates those who trust `anchors` accept: they
+ * have the key of an anchor, as a renewed CA does, or a chain in the bundle leads to one.
+ */
+export function acceptedBy(anchors: string, bundle: string): readonly string[] {
+  const [roots, all] = [readBundle(anchors), readBundle(bundle)];
+  const accepted = new Set<X509Certificate>();
+  const accept = ({ publicKey }: X509Certificate): void => {
+    for (const each of all) {
+      if (accepted.has(each) || !(each.publicKey.equals(publicKey) || each.verify(publicKey)))
+        continue;
+      accepted.add(each);
+      accept(each);
+    }
+  };
+  for (const root of roots) accept(root);
+  return [...accepted].map(({ fingerprint256 }) => fingerprintOf(fingerprint256));
+}

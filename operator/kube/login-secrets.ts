@@ -10,6 +10,7 @@ import type { ObservedLogin } from '../model/auth.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
+import { orphanhoodOf } from './name-holder.ts';
 import {
   ageFor,
   type SecretDecoder,
@@ -29,6 +30,7 @@ interface Known {
   /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
+  readonly isOrphan?: true;
 }
 
 type LoginAct = KubeAct & { readonly kind: 'createLogin' };
@@ -122,7 +124,7 @@ function decodeLogin(raw: unknown, user: string): Known {
   const [name, password = ''] = ['username', 'password'].map((key) => secretText(data, key));
   const problem = problemWithLogin({ name, password }, user);
   const found = problem === undefined ? { login: { user, password } } : { problem };
-  return { ownerUid: ownerUidOf(raw), ...found };
+  return { ownerUid: ownerUidOf(raw), ...found, ...orphanhoodOf(raw) };
 }
 
 export function ownerUidOf(raw: unknown): string | undefined {

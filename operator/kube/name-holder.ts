@@ -43,6 +43,12 @@ export function isOrphanOf(found: Json, cluster: string): boolean {
   return controllerOf(found) === undefined && marks.every((key) => labels[key] === ours[key]);
 }
 
+/** The fact for the planner that a Secret is an operator's, and has lost its owner. */
+export function orphanhoodOf(raw: unknown): { readonly isOrphan?: true } {
+  const cluster = textAt(recordAt(raw, 'metadata', 'labels'), LABEL_CLUSTER);
+  return cluster !== undefined && isOrphanOf(recordAt(raw), cluster) ? { isOrphan: true } : {};
+}
+
 /** An error that names the object's owner. It is not a conflict, since a retry would not help. */
 export function foreignError(found: Json, { kind, metadata }: KubeObject): KubeError {
   const owner = controllerOf(found);

@@ -14,6 +14,7 @@ import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../mode
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
+import { orphanhoodOf } from './name-holder.ts';
 import {
   ageFor,
   type SecretLook,
@@ -212,6 +213,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
       ...(template === undefined ? {} : { template }),
       ...(request === undefined ? {} : { request }),
       ...inspect({ certificate, key, authorities }),
+      ...orphanhoodOf(raw),
       former: fingerprintsOf(former),
       ...(pemLists.length === 0 ? {} : { pemLists }),
     },

@@ -3,7 +3,13 @@ import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdUser, usernameOf, userRequestName, userSecretName } from '../api/etcd-user.ts';
 import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
 import { encryptionOf, tlsSecretNames, usedSections, wantedEncryption } from '../api/tls.ts';
-import { fingerprintsOf, type Inspected, inspect, signerOf } from '../certificates/inspect.ts';
+import {
+  acceptedBy,
+  fingerprintsOf,
+  type Inspected,
+  inspect,
+  signerOf,
+} from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { ObservedSecret } from '../model/secrets.ts';
 import type {
@@ -71,7 +77,7 @@ export class UserSecretStore {
       server: await look(names.server),
       caller: await look(secretRef === undefined ? names.client : names.server),
       issuer: await this.#issuerOf(user, cluster, signal),
-      ...(usedSections(cluster, cluster.spec.tls).peer && { peer: await look(names.peer) }),
+      peerSigners: await this.#peerSigners(cluster, signal),
     };
     if (certManager === undefined) return { ...seen, ...tls };
     const place = { namespace, name: userRequestName(user) };
@@ -102,6 +108,17 @@ export class UserSecretStore {
         ? await api.create(place, { apiVersion: 'v1', kind: 'Secret', type, ...body }, signal)
         : await api.patch({ ...place, name }, body, signal);
     this.#factsOf(user, this.#reader.remember({ namespace, name }, decode, answer));
+  }
+
+  /** Follows a look at the members' Secret for the client port. */
+  async #peerSigners(cluster: EtcdCluster, signal: AbortSignal): Promise<readonly string[]> {
+    if (usedSections(cluster, cluster.spec.tls).peer === undefined) return [];
+    const { name, namespace = 'default', uid } = cluster.metadata;
+    const [{ secrets }, { server, peer }] = [this.#parts, tlsSecretNames(name)];
+    await secrets.look({ namespace, name: peer }, uid, signal);
+    const [ours, theirs] = [server, peer].map((it) => secrets.materialOf(`${namespace}/${it}`)?.ca);
+    // While the peers' CAs are unknown, any may be among them.
+    return acceptedBy(theirs ?? ours ?? '', ours ?? '');
   }
 
   /** Also gives the password to the calls to members. */

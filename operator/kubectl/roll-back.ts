@@ -52,8 +52,10 @@ export const rollBackCommand: Command = command(
     const cluster = await findCluster(workplace, args[0]);
     const { name } = cluster.metadata;
     const { repository = DEFAULTS.repository } = cluster.spec.image ?? {};
+    const tls = missingSources(cluster);
     if (!isOurRepository(repository)) {
-      return writeOut(`${name} is left as it is: ${repository} is not an image named etcd-ts\n`);
+      if (tls) await workplace.patch(workplace.own(`etcdclusters/${name}`), { spec: { tls } });
+      return writeOut(`${name} keeps its members: ${repository} is not an image named etcd-ts\n`);
     }
     const [tag, digest] = [`v${release}`, flags.text('digest')];
     const image = `${repository}:${tag}${digest === '' ? '' : `@${digest}`}`;
@@ -69,7 +71,7 @@ export const rollBackCommand: Command = command(
     const rolled = await roll(
       workplace,
       cluster,
-      { image: { tag, digest: digest || null }, ...withSources(cluster) },
+      { image: { tag, digest: digest || null }, ...(tls && { tls }) },
       flags,
     );
     if (!flags.bool('wait')) return;
@@ -82,13 +84,13 @@ export const rollBackCommand: Command = command(
 );
 
 /** The previous release requires a source of certificates even for a disabled port. */
-function withSources({ spec }: EtcdCluster): Json {
+function missingSources({ spec }: EtcdCluster): Json | undefined {
   const bare = SURFACES.filter((port) => {
     const { enabled, auto, secretRef, certManager } = spec.tls?.[port] ?? {};
     return enabled === false && (auto ?? secretRef ?? certManager) === undefined;
   });
   const tls = Object.fromEntries(bare.map((port) => [port, { auto: true }]));
-  return bare.length === 0 ? {} : { tls };
+  return bare.length === 0 ? undefined : tls;
 }
 
 function whyNotManaged({ spec, status }: EtcdCluster): string | undefined {

@@ -78,6 +78,8 @@ export type ObservedLogin =
   | {
       readonly kind: 'present';
       readonly isOwn: boolean;
+      /** An operator wrote it, and it has no owner. */
+      readonly isOrphan?: true;
       readonly problem?: string;
     };
 

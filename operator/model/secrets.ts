@@ -24,6 +24,8 @@ export type ObservedSecret =
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
+      /** An operator wrote it, and it has no owner. */
+      readonly isOrphan?: true;
       /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
       /** Fingerprint of its template, if the operator issued it. */

@@ -79,8 +79,8 @@ export interface UserSecrets {
   /** The operator's client certificate. In a rotation, users change their CA when it does. */
   readonly caller?: ObservedSecret;
   readonly issuer?: UserIssuer;
-  /** The Secret that members mount for the peer port, if that has TLS. */
-  readonly peer?: ObservedSecret;
+  /** The fingerprints of the clients' CAs whose certificates the peer port would accept too. */
+  readonly peerSigners?: readonly string[];
   /** The user's Certificate, with cert-manager. */
   readonly request?: ObservedRequest;
 }

@@ -60,6 +60,16 @@ function expectUntouched({ world, clusterID, claims, pods }: Running): void {
   expect([[...world.api.claims.keys()], world.api.agents.size]).toEqual([claims, 0]);
 }
 
+it('starts on the volume that it has verified', () => {
+  const { world, trace } = running();
+  world.request();
+  world.until(() => world.status.restoring?.phase === 'Stopping', trace);
+  const { member, volumeUID } = world.status.restoring;
+  settle(world, trace);
+  const { spec, status } = world.api.members.get(member) ?? {};
+  expect([spec?.seed, status?.volumeUID]).toEqual([true, volumeUID]);
+});
+
 describe('a restore that cannot be done stops nobody', () => {
   it.each([
     ['fails', 'there is no backup x.db'],

@@ -41,6 +41,7 @@ export function observeSecrets({ api, areSecretsHidden }: World): Map<string, Ob
       kind: 'present',
       uid,
       isOwn: owner === api.cluster?.metadata.uid,
+      ...(owner === undefined && template !== undefined && { isOrphan: true }),
       trusted,
       former,
     } as const;

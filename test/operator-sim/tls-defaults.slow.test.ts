@@ -119,6 +119,16 @@ it('volumes that release 0.7.0 left are closed by a new EtcdCluster', () => {
   expect(world.api.claims.size).toBe(3);
 });
 
+it('a cluster that is restored with its Secrets but no volume starts with the same CA', () => {
+  const { api } = settled();
+  const world = new World(api.cluster.spec, new Prng(1));
+  for (const [name, secret] of api.secrets)
+    world.api.secrets.set(name, { ...secret, owner: undefined });
+  settle(world, []);
+  const authority = ({ secrets }) => secrets.get('main-client-ca').fingerprint;
+  expect(authority(world.api)).toBe(authority(api));
+});
+
 it('a cluster that starts empty after all is closed, whatever the volumes ran', () => {
   const world = settled(PLAIN_TEXT);
   applyAgain(world);

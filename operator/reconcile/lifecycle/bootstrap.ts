@@ -2,7 +2,7 @@
 // Until then no Pod is labelled a voter, so no client can have written anything, and a seed that
 // loses its volume, or is deleted, can be thrown away and recreated.
 import { fingerprint } from '../../api/hash.ts';
-import { ANNOTATION_APPLIED_HASH, LABEL_RELEASED } from '../../api/labels.ts';
+import { ANNOTATION_APPLIED_HASH, LABEL_RELEASED, RELEASED_FOR_RESTORE } from '../../api/labels.ts';
 import { claimName, memberName } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { normal, warning } from '../../model/action.ts';
@@ -16,15 +16,14 @@ import { removeFormerUsers } from '../users/former-users.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
-import { adoptVolumes, awaitAdopted } from './kept-volumes.ts';
+import { adoptSecrets, adoptVolumes, awaitAdopted } from './kept-volumes.ts';
 
 export function bootstrapCluster(view: ClusterView): Step | undefined {
   if (view.clusterId !== undefined) return undefined;
   return (
     latchClusterId(view) ??
     adoptVolumes(view) ??
-    awaitCertificates(view) ??
-    awaitRoot(view) ??
+    awaitSecrets(view) ??
     awaitBackup(view) ??
     createSeed(view) ??
     dropLostSeed(view) ??
@@ -34,6 +33,16 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
     awaitAdopted(view) ??
     waitForSeed(view)
   );
+}
+
+/** A backup tool may have restored the cluster's Secrets without their owner, and no volume. */
+function awaitSecrets(view: ClusterView): Step | undefined {
+  const step = awaitCertificates(view) ?? awaitRoot(view);
+  const all = [...view.observed.secrets.values(), ...view.observed.logins.values()];
+  const hasOrphans = all.some((seen) => seen.kind === 'present' && seen.isOrphan === true);
+  return step?.reason === 'NameTaken' && hasOrphans
+    ? { ...step, actions: adoptSecrets(view) }
+    : step;
 }
 
 function latchClusterId(view: ClusterView): Step | undefined {
@@ -82,7 +91,9 @@ function seedName(view: ClusterView, seedsLost: number): string {
   const { context, observed } = view;
   const name = memberName(context.name, `${context.uid}/seed/${seedsLost}`);
   const claim = observed.claims.find(({ metadata }) => metadata.name === claimName(name));
-  const isKept = claim?.metadata.labels?.[LABEL_RELEASED] !== undefined;
+  const released = claim?.metadata.labels?.[LABEL_RELEASED];
+  // A restore in place has filled and verified its volume under this name.
+  const isKept = released !== undefined && released !== RELEASED_FOR_RESTORE;
   return isKept ? seedName(view, seedsLost + 1) : name;
 }
 

@@ -17,7 +17,7 @@ import { isOfCluster, isVouched } from '../view/identity.ts';
 import { hasOwner, isStaying } from '../view/ownership.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
-import { adoptSecrets, clusterOf, keptVolumes } from './kept-volumes.ts';
+import { adoptSecrets, adoptVolume, clusterOf, keptVolumes } from './kept-volumes.ts';
 
 /** Velero puts the name of the restore on everything it creates. */
 const LABEL_RESTORE = 'velero.io/restore-name';
@@ -188,12 +188,6 @@ function recordPods({ members, observed, context, spec }: ClusterView): Step | u
 function adoptPod({ metadata: { name } }: Pod): Action {
   const event = normal('ObjectAdopted', `took over Pod ${name}, which had no owner`);
   return { kind: 'adoptObject', objectKind: 'Pod', name, event };
-}
-
-function adoptVolume({ context }: ClusterView, { metadata }: PersistentVolumeClaim): Action {
-  const { name, uid = '' } = metadata;
-  const event = normal('VolumeAdopted', `took over ${name} of an earlier cluster`);
-  return { kind: 'labelClaim', name, uid, labels: { [LABEL_CLUSTER_UID]: context.uid }, event };
 }
 
 /** Its spec is immutable and may say "seed", so it is created again, as adopted. */

@@ -52,15 +52,17 @@ export function adoptVolumes(view: ClusterView): Step | undefined {
     const message = `volumes of several earlier clusters exist; delete all but one set. Oldest first: ${sets.sort().join('; ')}`;
     return { actions: [], reason: 'VolumesAmbiguous', message, isMoving: false };
   }
-  const actions = kept.map((claim): Action => {
-    const { name, uid = '' } = claim.metadata;
-    const labels = { [LABEL_CLUSTER_UID]: view.context.uid };
-    const annotations = { [ANNOTATION_ADOPTED_FROM]: clusterOf(claim) ?? '' };
-    const event = normal('VolumeAdopted', `took over ${name} of an earlier cluster`);
-    return { kind: 'labelClaim', name, uid, labels, annotations, event };
-  });
+  const actions = kept.map((claim) => adoptVolume(view, claim));
   const message = `taking over ${kept.length} volumes`;
   return { actions: [...adoptSecrets(view), ...actions], reason: 'Creating', message };
+}
+
+export function adoptVolume({ context }: ClusterView, claim: PersistentVolumeClaim): Action {
+  const { name, uid = '' } = claim.metadata;
+  const labels = { [LABEL_CLUSTER_UID]: context.uid };
+  const annotations = { [ANNOTATION_ADOPTED_FROM]: clusterOf(claim) ?? '' };
+  const event = normal('VolumeAdopted', `took over ${name} of an earlier cluster`);
+  return { kind: 'labelClaim', name, uid, labels, annotations, event };
 }
 
 /**

@@ -16,7 +16,7 @@ import type {
 } from '../../model/users.ts';
 import { userMetadata } from '../../specs/user-certificate.ts';
 import { hasExtras, wantedExtras } from './extra-keys.ts';
-import { changeOfTls, requestOf, requiresCertificate } from './user-certificate.ts';
+import { changeOfTls, isWithheld, requestOf, requiresCertificate } from './user-certificate.ts';
 
 export interface Verdict {
   readonly reason: UserReason;
@@ -35,7 +35,11 @@ export function keepSecret(seen: Seen, nowMs: number): readonly UserAct[] {
   const isNew = secret.kind === 'missing';
   const requests = requestOf(seen, cluster);
   const { why = [], ...tls } = changeOfTls(seen, cluster, nowMs);
-  const isAwaited = seen.request !== undefined && requiresCertificate(cluster) && !tls.certificate;
+  const isAwaited =
+    seen.request !== undefined &&
+    requiresCertificate(cluster) &&
+    !tls.certificate &&
+    !isWithheld(seen);
   // Pods wait for a missing Secret, but would start with an incomplete one.
   if (isNew && (isAwaited || problemWithPassword(seen) !== undefined)) return requests;
   const login = changeOfLogin(seen, cluster);

@@ -6,7 +6,6 @@ import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { commonNameOf, userRequestName, userSecretName } from '../../api/etcd-user.ts';
 import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
-import { memberSetting } from '../../api/member-setting.ts';
 import { formatTime } from '../../api/time.ts';
 import { encryptionOf, tlsSecretNames } from '../../api/tls.ts';
 import { normal } from '../../model/action.ts';
@@ -18,6 +17,9 @@ import type { Leaf } from '../view/authorities.ts';
 
 type Seen = KnownUser & UserSecrets;
 type Change = Pick<SecretWrite, 'trust' | 'certificate'> & { readonly why?: readonly string[] };
+
+const SHARED_CA =
+  'the peer port trusts the CA of clients, so a certificate gives access to all keys. Replace spec.tls.peer with auto: true, or another CA';
 
 export function changeOfTls(seen: Seen, cluster: EtcdCluster, nowMs: number): Change {
   const { user, secret, issuer } = seen;
@@ -36,9 +38,9 @@ export function changeOfTls(seen: Seen, cluster: EtcdCluster, nowMs: number): Ch
 
 function whyIssue(seen: Seen, server: Leaf, nowMs: number): string | undefined {
   const { user, cluster, secret, issuer } = seen;
-  if (issuer === undefined || issuer.kind === 'none' || whyWithheld(seen)) return undefined;
+  if (issuer === undefined || issuer.kind === 'none') return undefined;
   const signer = issuer.kind === 'key' ? issuer.signer : issuer.certificate.signer;
-  if (!server.trusted.includes(signer)) return undefined;
+  if (!server.trusted.includes(signer) || seen.peerSigners?.includes(signer)) return undefined;
   if (secret.kind !== 'present' || secret.certificate === undefined) return 'issued a certificate';
   const own = secret.certificate;
   if (issuer.kind === 'issued' && issuer.certificate.fingerprint === own.fingerprint) {
@@ -62,7 +64,7 @@ export function requestOf(seen: Seen, cluster: EtcdCluster): readonly UserAct[] 
   const { user, request } = seen;
   const issuerRef = cluster.spec.tls?.client?.certManager?.issuerRef;
   const signer = leafIn(seen.caller)?.certificate.signer;
-  if (issuerRef === undefined || signer === undefined || whyWithheld(seen)) return [];
+  if (issuerRef === undefined || signer === undefined || isWithheld(seen)) return [];
   const certificate = buildUserRequest(user, issuerRef, signer);
   const { name, annotations } = certificate.metadata;
   const isOutdated =
@@ -85,6 +87,8 @@ export function problemWithTls(seen: Seen, nowMs: number): string | undefined {
   if (secret.trusted.length === 0) {
     return `Secret ${name} has no ca.crt, since the members have no valid certificate`;
   }
+  if (seen.peerSigners?.includes(secret.certificate?.signer ?? ''))
+    return `Secret ${name}: ${SHARED_CA}`;
   if (!requiresCertificate(cluster)) return undefined;
   const commonName = usesCommonName(cluster) ? commonNameOf(user) : undefined;
   const { certificate, problem } = secret;
@@ -107,26 +111,16 @@ function flawOf(
   return `tls.crt has the common name "${found}"`;
 }
 
-/** A certificate that the peer port accepts would let its holder read and write everything. */
-function whyWithheld(seen: Seen): string | undefined {
-  const { user, cluster, peer } = seen;
-  if (cluster === undefined || peer === undefined) return undefined;
-  if (peer.kind !== 'present') return 'waiting for the certificate of the peer port';
-  if (leafIn(seen.server)?.trusted.some((print) => peer.trusted.includes(print)) !== true)
-    return undefined;
-  const names = memberSetting(cluster, 'peer-cert-allowed-cn')?.split(',');
-  // The certificates of users have no host names.
-  const isKeptOut =
-    Boolean(memberSetting(cluster, 'peer-cert-allowed-hostname')) ||
-    (names !== undefined && names[0] !== '' && !names.includes(commonNameOf(user)));
-  if (isKeptOut) return undefined;
-  return 'the peer port trusts the CA of clients, so a certificate would give access to all keys. Replace spec.tls.peer with auto: true, or another CA';
+/** True if the user's next certificate would let its holder pass as a peer, and so do anything. */
+export function isWithheld({ issuer, caller, peerSigners = [] }: Seen): boolean {
+  // cert-manager issues the operator's certificate and the user's from the same CA.
+  const signer = issuer?.kind === 'key' ? issuer.signer : leafIn(caller)?.certificate.signer;
+  return peerSigners.includes(signer ?? '');
 }
 
 function whyNotIssued(seen: Seen, { spec }: EtcdCluster): string {
   const { user, issuer, request } = seen;
-  const withheld = whyWithheld(seen);
-  if (withheld !== undefined) return withheld;
+  if (isWithheld(seen)) return SHARED_CA;
   if (request?.kind === 'notInstalled') return 'cert-manager is not installed';
   const certificate = `Certificate ${userRequestName(user)}`;
   if (request?.kind === 'unknown') return `${certificate}: ${request.message}`;

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import { userRequestName } from '../../../operator/api/etcd-user.ts';
+import { acceptedBy, fingerprintsOf } from '../../../operator/certificates/inspect.ts';
 import type { KeyPair } from '../../../operator/certificates/issue.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 import { DAY_MS, filesOf, newAuthority, sign, UserBench } from './user-bench.ts';
@@ -84,14 +85,18 @@ describe.each(Object.entries(SOURCES))('with %s', (_name, source) => {
     expect((await bench.reconcile()).at(-1)).toBe('CertificateMissing');
     expect(bench.message).toContain('the peer port trusts the CA of clients');
     expect([bench.object()?.data['tls.key'], request()]).toEqual([undefined, undefined]);
-    bench.cluster.spec.options = { extraArgs: ['--peer-cert-allowed-cn=ada'] };
-    expect((await bench.reconcile()).at(-1)).toBe('CertificateMissing');
-    bench.cluster.spec.options = { extraArgs: ['--peer-cert-allowed-cn=peer'] };
-    await settle();
-    bench.cluster.spec.options = {};
-    const other = await newAuthority('peers');
+    const [shared, other] = [bench.stored('main-peer-tls'), await newAuthority('peers')];
     bench.edit('main-peer-tls', filesOf(await sign(other, {}), [other]));
-    await settle({ certificate: { duration: '24h' } });
+    await settle();
+    bench.edit('main-peer-tls', shared);
+    expect(await bench.reconcile()).toEqual(['CertificateMissing']);
+
+    // A rotation to a CA of the clients' own, while both ports still trust the shared one.
+    const old = authority;
+    setSigner(await newAuthority('new'));
+    await bench.setServer(authority, [authority, old]);
+    bench.cluster.status.caRotation = { phase: 'Reissue' };
+    expect((await settle()).issuer).toBe('CN=new');
   });
 
   it('has the files before the endpoint changes to TLS, and no expiry after it changes back', async () => {
@@ -191,6 +196,18 @@ it('a user of release 0.7.0 with its own certificate gets a Secret to put it in'
   await bench.reconcile();
   // The API server refuses the other types without their keys.
   expect([bench.object().type, bench.stored().password]).toEqual(['Opaque', undefined]);
+});
+
+it('knows a CA that was renewed with its key, and one below a CA of the peers', async () => {
+  const [root, other] = [await newAuthority('root'), await newAuthority('other')];
+  const below = await sign(root, { commonName: 'below', uses: ['sign'] });
+  const folder = mkdtempSync(join(tmpdir(), 'renewed-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'key'), root.key);
+  const args = ['req', '-x509', '-key', join(folder, 'key'), '-subj', '/CN=root'];
+  const renewed = execFileSync('openssl', args, { encoding: 'utf8' });
+  const bundle = [other.certificate, below.certificate, renewed].join('');
+  expect(acceptedBy(root.certificate, bundle)).toEqual(fingerprintsOf(bundle).slice(1));
 });
 
 it("signs with OpenSSL's RSA CA, and a member lets both kinds of certificate in", async () => {

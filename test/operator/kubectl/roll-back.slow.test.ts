@@ -51,8 +51,9 @@ it('names the harmless fields that are dropped', async () => {
   ]);
 });
 
-it('gives a disabled port the source that the previous release requires', async () => {
-  rig.put(STATUS, { tls: { client: { enabled: false }, peer: { secretRef: { name: 'own' } } } });
+it.each([{}, { repository: 'etcd' }])('gives a disabled port a source, with %j', async (image) => {
+  const tls = { client: { enabled: false }, peer: { secretRef: { name: 'own' } } };
+  rig.put(STATUS, { image, tls });
   await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
   expect(rig.cluster.spec.tls).toEqual({
     client: { enabled: false, auto: true },
