@@ -202,6 +202,7 @@ describe.each(POINTS)('in phase %s (seed %i)', (phase, seed) => {
     expect(claimsInUse(world)).toEqual(claims);
     if (world.etcd.clusterId !== clusterID) return;
     api.services.clear();
+    api.secrets.clear();
     api.createCluster({ replicas: 3, version: '3.7.0' }, 0);
     settle(world, trace);
     expect([world.status.clusterID, claimsInUse(world)]).toEqual([clusterID, claims]);
