@@ -157,3 +157,9 @@ export const TRACED_KEY_BYTES_MAX = 256;
  * too, and an occasional login must not outrank a flood of them.
  */
 export const PASSWORD_WORK_FRACTION: number = 1 / 4;
+
+/**
+ * A watch stream that was full for this long has a client that had stopped. Writes do not wait
+ * while it catches up. An API server has stopped trusting its cache by then.
+ */
+export const WATCH_STOPPED_MS = 3_000;

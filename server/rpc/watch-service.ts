@@ -2,6 +2,7 @@
 // watch-events.ts encodes those with events. etcd: server/etcdserver/api/v3rpc/watch.go.
 
 import { must } from '../../lib/base/assert.ts';
+import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import {
@@ -17,7 +18,7 @@ import type { WatchStream } from '../mvcc/watch/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
-import { WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
+import { WATCH_RESPONSES_UNREAD_MAX, WATCH_STOPPED_MS } from './limits.ts';
 import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
@@ -26,6 +27,7 @@ import { EventSender } from './watch-events.ts';
 
 export interface WatchServiceDeps {
   readonly hub: WatchHub;
+  readonly clock: Clock;
   /** Counts a stream's watchers for its user. */
   readonly openShare?: (call: BidiCall, stream: WatchStream) => WatchShare;
   /** Called for each create request, with its denial if any. May also refuse it. */
@@ -69,6 +71,7 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
   readonly #stopProgress: () => void;
   #share: WatchShare | undefined = undefined;
   #isFull = false;
+  #fullSinceMs = 0;
   #awaitsRoom = false;
   /** Control responses sent since the call became full. */
   #unreadCount = 0;
@@ -112,6 +115,8 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
   onDrain(call: BidiCall): void {
     const isPaused = this.#unreadCount >= WATCH_RESPONSES_UNREAD_MAX;
     if (this.#held === undefined) this.#unpin();
+    const fullMs = this.#isFull ? this.#deps.clock.monotonicMs() - this.#fullSinceMs : 0;
+    if (fullMs >= WATCH_STOPPED_MS) this.#stream.treatAsReplay();
     this.#isFull = false;
     this.#releasePending();
     this.#unreadCount = 0;
@@ -214,12 +219,17 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
   }
 
   #fill(eventCount: number): void {
-    this.#isFull = true;
+    this.#noteFull();
     // Sending may have ended the call.
     if (this.#call.finished) return;
     if (this.#stream.isLive) this.#call.reportPostponed(this.#deps.hub.lag.notePostponed);
     this.#pendingCount += eventCount;
     this.#deps.stats.pendingEvents += eventCount;
+  }
+
+  #noteFull(): void {
+    if (!this.#isFull) this.#fullSinceMs = this.#deps.clock.monotonicMs();
+    this.#isFull = true;
   }
 
   #releasePending(): void {
@@ -278,7 +288,7 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
       events: [],
     });
     if (this.#call.sendBytes(bytes)) return;
-    this.#isFull = true;
+    this.#noteFull();
     if (++this.#unreadCount >= WATCH_RESPONSES_UNREAD_MAX) this.#call.pause();
   }
 

@@ -68,7 +68,8 @@ it.each([
   ['2027-07-17T20:00:00Z', true],
   ['2027-07-18T02:00:00Z', false],
 ])('at %s the window is open: %s', (time, isOpen) => {
-  const world = changed({ version: '3.7.1' });
+  // Certificates would expire in the months that pass at once.
+  const world = changed({ version: '3.7.1' }, { tls: { default: 'PlainText' } });
   world.pass(Date.parse(time) - 10_000 - world.nowMs);
   rounds(world, 1);
   expect([formatTime(world.nowMs), reason(world) !== 'OutsideWindow']).toEqual([time, isOpen]);

@@ -136,6 +136,7 @@ export function createServices(
       onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
       stats: store.stats,
       fragmentBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
+      clock: member.host.clock,
       everyProgressInterval: (task) => everyProgressInterval(member, task),
     }),
   );

@@ -180,6 +180,11 @@ export class WatchStream implements WatcherOwner {
     this.#host.unblock(waiting);
   }
 
+  /** The blocked watchers no longer count as current, until they have caught up. */
+  treatAsReplay(): void {
+    for (const watcher of this.#blocked.filter(isBlocked)) watcher.forgetSync();
+  }
+
   /** Cancels all watchers without sending responses. */
   close(): void {
     if (this.#closed) return;

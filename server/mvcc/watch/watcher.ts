@@ -101,9 +101,13 @@ export class Watcher {
       (this.#options & ((1 << STATE_SHIFT) - 1)) | (STATES.indexOf(state) << STATE_SHIFT);
   }
 
-  /** False while it replays the history that it began with. */
+  /** False while it replays the history that it began with, or that its stopped client missed. */
   get wasSynced(): boolean {
     return (this.#options & WAS_SYNCED) !== 0;
+  }
+
+  forgetSync(): void {
+    this.#options &= ~WAS_SYNCED;
   }
 
   get flags(): number {

@@ -46,6 +46,8 @@ export interface CallHost {
   readonly nowMs: number;
   /** True once the connection is lost, to distinguish that from a cancellation by the client. */
   readonly disconnected: boolean;
+  /** True for an in-process call, whose small messages are not counted. */
+  readonly isLocal?: boolean;
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void;
 }
 

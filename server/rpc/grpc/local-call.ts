@@ -34,6 +34,7 @@ export class LocalCall implements CallStream, CallHost, Holder {
   readonly client: CallClient = this;
   readonly smallRequests: CallClient = this;
   readonly nowMs: number;
+  readonly isLocal = true;
   owner: Owner = undefined;
   closed = false;
   disconnected = false;

@@ -387,7 +387,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   get takesBurst(): boolean {
     const { heldBytes, limitBytes } = this.server.memory.responses;
     const hasRoom = this.queuedBytes < BURST_BYTES_MAX && heldBytes < BURST_FRACTION * limitBytes;
-    return hasRoom && this.feed === undefined;
+    return hasRoom && this.feed === undefined && this.host.isLocal !== true;
   }
 
   reportPostponed(listener: (() => void) | undefined): void {

@@ -78,6 +78,7 @@ export class SimServer {
       header,
       stats: store.stats,
       fragmentBytes: REQUEST_BYTES_MAX,
+      clock: { monotonicMs: () => 0 },
       everyProgressInterval: () => () => undefined,
     });
     this.grpc.register(wrap(admission.wrap({ ...this.world.kv, ...watch, ...this.#leases() })));

@@ -305,6 +305,13 @@ describe('a stream', () => {
     expect(await lines.next()).toBeUndefined();
   });
 
+  it('takes no burst of events, since its small messages are not counted', async () => {
+    const lines = new Lines('/v3/watch', '{}');
+    await until(() => watches[0]?.isHalfClosed === true);
+    expect(watches[0]?.call.takesBurst).toBe(false);
+    lines.request.on('error', () => {}).destroy();
+  });
+
   it('ends when its client is gone', async () => {
     const lines = new Lines('/v3/watch', '{}');
     await until(() => watches[0]?.isHalfClosed === true);

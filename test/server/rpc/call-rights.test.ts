@@ -127,6 +127,7 @@ function services({
       hub: store.watchHub,
       stats: store.stats,
       fragmentBytes: 1000,
+      clock: { monotonicMs: () => 0 },
       everyProgressInterval: () => () => undefined,
     }),
     ...createClusterService({

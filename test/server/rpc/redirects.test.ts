@@ -461,6 +461,7 @@ describe('watches with --redirect-watches-when-cut-off', () => {
     new CatchUpJob(store.watchHub, { clock: time, scheduler: time }, () => undefined);
     const table = createWatchService({
       ...{ hub: store.watchHub, stats: store.stats, access, header, redirects },
+      clock: { monotonicMs: () => 0 },
       ...{ fragmentBytes: 1000, everyProgressInterval: () => () => undefined },
     });
     const call = openBidi(table, '/etcdserverpb.Watch/Watch', { metadata });

@@ -39,6 +39,7 @@ beforeEach(() => {
     header,
     stats: store.stats,
     fragmentBytes: FRAGMENT_BYTES,
+    clock: time,
     everyProgressInterval: (task) => time.every(PROGRESS_MS, task),
   });
 });
@@ -452,6 +453,19 @@ describe('a stream that is full', () => {
     const events = client.responses().flatMap((response) => response.events);
     expect(events.map(({ kv }) => kv.version)).toEqual([1, 2, 3, 4, 5]);
     expect(world.store.stats.pendingEvents).toBe(0);
+  });
+
+  it.each([
+    [1_000, true],
+    [5_000, false],
+  ])('for %i ms makes writes wait while it catches up: %s', (fullMs, isCounted) => {
+    const client = new Client(2);
+    client.call.takesBurst = false;
+    client.create('a');
+    for (let i = 0; i < 5; i++) put(world.store, 'a', 'x');
+    world.time.advance(fullMs);
+    client.call.drain();
+    expect(world.store.watchHub.lag.hasReady).toBe(isCounted);
   });
 
   it.each([
