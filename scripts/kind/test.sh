@@ -31,9 +31,8 @@ clean_up() {
 }
 
 wait_for_members() {
-  # The condition may still be the one from before the change.
-  generation=$(kube get etcdcluster main -o 'jsonpath={.metadata.generation}')
-  for state in "jsonpath={.status.observedGeneration}=$generation" "jsonpath={.status.readyReplicas}=$1" condition=Ready; do
+  # kubectl ignores a condition of an earlier generation. The operator's own write to the spec adds one.
+  for state in "jsonpath={.status.readyReplicas}=$1" condition=Ready; do
     kube wait --for="$state" --timeout=300s etcdcluster/main >/dev/null || {
       kube describe etcdcluster main >&2
       fail "did not get $1 ready members"
