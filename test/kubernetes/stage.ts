@@ -148,9 +148,9 @@ export class Stage {
         image: this.world.images.usual,
         storage: { size: '1Gi' },
         replacement: { unhealthyAfter: '1m' },
-        ...spec,
         // The writer and the watcher call in plain text unless the scenario is about TLS.
-        tls: { default: 'PlainText', ...(spec['tls'] as Json | undefined) },
+        tls: { default: 'PlainText' },
+        ...spec,
       },
     });
   }
