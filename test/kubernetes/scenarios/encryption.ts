@@ -24,7 +24,7 @@ const turned: Scenario = {
     await stage.patch({ tls: { client: { enabled: false }, peer: { enabled: false } } });
     const off = await become(stage, '');
     const told = await program.stop();
-    await stage.patch({ tls: null });
+    await stage.patch({ tls: { client: null, peer: null } });
     await stage.ready(3);
     return `TLS on in ${on.toFixed(0)} s, off in ${off.toFixed(0)} s, ${told}`;
   },
