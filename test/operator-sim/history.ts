@@ -145,6 +145,8 @@ function applyAgain(world: World, trace: string[], prng: Prng): void {
   const { api, etcd } = world;
   const { spec, status } = api.cluster;
   if (status?.clusterID === undefined) return;
+  // A hibernated cluster has yet to disable its users. A new one would rightly ask for spec.auth.
+  if (world.users.isEnabled && spec.auth?.enabled !== true) return;
   const rounds = (count: number, isOver = (): boolean => false): void => {
     for (let round = 0; round < count && !isOver(); round++) {
       world.pass(prng.between(1_000, 20_000));
