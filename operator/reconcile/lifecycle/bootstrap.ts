@@ -13,6 +13,7 @@ import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { awaitLogin, awaitRoot } from '../users/auth.ts';
 import { removeFormerUsers } from '../users/former-users.ts';
+import { originsOf } from '../view/identity.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -52,8 +53,9 @@ function latchClusterId(view: ClusterView): Step | undefined {
   // if the cluster's status is lost.
   if (!view.members.some((member) => member.listed !== undefined && member.isBooted))
     return undefined;
-  // Unknown members in the list mean that a different cluster responded.
-  if (view.unknownMembers.length > 0) return undefined;
+  // Unknown members in the list mean that a different cluster responded. Adopted data may rightly
+  // have some, which Degraded then reports.
+  if (view.unknownMembers.length > 0 && originsOf(view.observed).size === 0) return undefined;
   const unready = awaitRestored(view) ?? removeFormerUsers(view);
   if (unready !== undefined) return unready;
   const { actions, latches } = noteRestored(view);
