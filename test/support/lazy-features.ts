@@ -104,20 +104,6 @@ async function checkAll(steps: Tally, setting: Setting): Promise<void> {
       strictEqual((await fetch(new URL(script ?? 'none', consoleUrl))).status, 200);
     },
     tracing: () => until('a trace arrives', () => traces.some((body) => body.includes('KV/Put'))),
-    'a backup to S3, with the snapshot thread': async () => {
-      const place = [`--bucket=s3://${s3.bucket}/saved`, ...bucket];
-      await run(
-        'etcd-ts-backup',
-        'save',
-        'a.db',
-        endpoints,
-        ...USER,
-        ...place,
-        `--scratch=${directory}`,
-      );
-      match(await run('etcd-ts-backup', 'list', ...place), /a\.db/);
-      checkThread(member, 'store-worker');
-    },
     'the archive in S3, verified by a child process and restored': async () => {
       const since = Date.now();
       await until(
@@ -146,7 +132,23 @@ async function checkAll(steps: Tally, setting: Setting): Promise<void> {
       const [live] = JSON.parse(await ctl('endpoint', 'hashkv', '--write-out=json'));
       const { hash } = JSON.parse(await run('etcdutl', 'hashkv', file, '--write-out=json'));
       strictEqual(hash, live.HashKV.hash);
-      checkThread(member, 'store-worker');
+      checkThread(member.log, 'store-worker');
+    },
+    // After the store has grown, since the snapshot of a small store starts no thread.
+    'a backup to S3, with the snapshot thread': async () => {
+      const logged = member.log.length;
+      const place = [`--bucket=s3://${s3.bucket}/saved`, ...bucket];
+      await run(
+        'etcd-ts-backup',
+        'save',
+        'a.db',
+        endpoints,
+        ...USER,
+        ...place,
+        `--scratch=${directory}`,
+      );
+      match(await run('etcd-ts-backup', 'list', ...place), /a\.db/);
+      checkThread(member.log.slice(logged), 'store-worker');
     },
     'the proxies': async () => {
       for (const proxy of ['gateway', 'grpc-proxy']) await run('etcd', proxy, 'start', '--help');
@@ -169,7 +171,7 @@ async function isArchived({ endpoint }: MemberProcess, sinceMs: number): Promise
   return read('etcd_archive_verified_base_timestamp_seconds') > 0 && untilMs > sinceMs;
 }
 
-function checkThread({ log }: MemberProcess, name: string): void {
+function checkThread(log: string, name: string): void {
   ok(log.includes(name), `no thread ${name} was started`);
   ok(!/gets (?:fatal|uncaught) exception/.test(log), `a thread failed:\n${log.slice(-2_000)}`);
 }
