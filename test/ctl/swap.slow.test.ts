@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 import { Tool } from '../support/tool-process.ts';
+import { until } from '../support/until.ts';
 
 let etcdutl: Tool;
 let etcdctl: Tool;
@@ -88,13 +89,19 @@ it('restores from member/snap/db, as the recipes of etcd do', async () => {
   await etcdutl.run(['snapshot', 'restore', database, '--skip-hash-check', '--data-dir', target]);
   expect(
     JSON.parse((await etcdutl.run(['hashkv', target, '-w', 'json'])).stdout).hashRevision,
-  ).toBe(4);
+  ).toBe(1_000_000_004);
 });
 
 it('checks settings and a directory without changing it', async () => {
   const member = await start('--cluster-version-max=3.5', '--enable-v2', '--snapshot-count=5');
   await fetch(`http://${member.endpoint}/v2/keys/a?value=1`, { method: 'PUT' });
-  await write(member, 20);
+  // A member that stops gives up the snapshot that it is saving.
+  const saved = () => member.output.split('saved snapshot').length;
+  const earlier = saved();
+  await until('a snapshot that began after the put is saved', async () => {
+    await write(member, 6);
+    return saved() >= earlier + 2;
+  });
   await member.kill('SIGTERM');
   await etcdutl.run(['swap-back', '--data-dir', member.dataDir]);
   const before = listing(member.dataDir);
