@@ -7,12 +7,13 @@ import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { sourceRootOf } from '../api/takeover.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
-import { listAt, recordAt, textAt } from './decode.ts';
+import { recordAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
 import { orphanhoodOf } from './name-holder.ts';
 import {
   ageFor,
+  ownerUidOf,
   type SecretDecoder,
   SecretReader,
   secretsIn,
@@ -125,11 +126,6 @@ function decodeLogin(raw: unknown, user: string): Known {
   const problem = problemWithLogin({ name, password }, user);
   const found = problem === undefined ? { login: { user, password } } : { problem };
   return { ownerUid: ownerUidOf(raw), ...found, ...orphanhoodOf(raw) };
-}
-
-export function ownerUidOf(raw: unknown): string | undefined {
-  const owners = listAt(recordAt(raw, 'metadata'), 'ownerReferences');
-  return textAt(owners.find(({ controller }) => controller === true) ?? {}, 'uid');
 }
 
 export function problemWithLogin(

@@ -1,7 +1,8 @@
 // Reads Secrets by name and caches them briefly, without an informer. The caller supplies the
 // decoder.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { type Json, textAt } from './decode.ts';
+import type { Material } from '../certificates/inspect.ts';
+import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { SECRET_AGE_MS, SECRET_UNUSED_MS, SECRETS_KNOWN_MAX } from './limits.ts';
@@ -118,6 +119,19 @@ export function secretsIn(namespace: string): Place {
 export function secretText(data: Json, name: string): string | undefined {
   const found = textAt(data, name);
   return found === undefined ? undefined : Buffer.from(found, 'base64').toString();
+}
+
+/** Decodes the three files of a certificate Secret. */
+export function materialIn(data: Json): Material {
+  const [certificate, key, authorities] = ['tls.crt', 'tls.key', 'ca.crt'].map((name) =>
+    secretText(data, name),
+  );
+  return { certificate, key, authorities };
+}
+
+export function ownerUidOf(raw: unknown): string | undefined {
+  const owners = listAt(recordAt(raw, 'metadata'), 'ownerReferences');
+  return textAt(owners.find(({ controller }) => controller === true) ?? {}, 'uid');
 }
 
 /** Encodes a value for a Secret's data. */

@@ -11,12 +11,14 @@ import { fingerprintsOf, inspect, readBundle } from '../certificates/inspect.ts'
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../model/secrets.ts';
-import { type Json, listAt, recordAt, textAt } from './decode.ts';
+import { type Json, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { orphanhoodOf } from './name-holder.ts';
 import {
   ageFor,
+  materialIn,
+  ownerUidOf,
   type SecretLook,
   SecretReader,
   secretsIn,
@@ -193,10 +195,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
   const resourceVersion = textAt(metadata, 'resourceVersion') ?? '';
   if (before?.resourceVersion === resourceVersion) return before;
   const data = recordAt(raw, 'data');
-  const [certificate, key, authorities] = ['tls.crt', 'tls.key', 'ca.crt'].map((name) =>
-    secretText(data, name),
-  );
-  const owner = listAt(metadata, 'ownerReferences').find(({ controller }) => controller === true);
+  const { certificate, key, authorities } = materialIn(data);
   const annotations = recordAt(metadata, 'annotations');
   const template = textAt(annotations, ANNOTATION_APPLIED_HASH);
   const request = textAt(annotations, ANNOTATION_ROTATE_CA);
@@ -205,7 +204,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
   const pemLists = Object.keys(data).filter((name) => secretText(data, name)?.includes(PEM_LIST));
   return {
     resourceVersion,
-    ownerUid: textAt(owner ?? {}, 'uid'),
+    ownerUid: ownerUidOf(raw),
     facts: {
       kind: 'present',
       uid: textAt(metadata, 'uid') ?? '',

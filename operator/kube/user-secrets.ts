@@ -25,8 +25,10 @@ import { extrasIn, withExtras } from './extra-keys.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { USER_SECRET_AGE_MS } from './limits.ts';
-import { type LoginSecrets, newPassword, ownerUidOf, problemWithLogin } from './login-secrets.ts';
+import { type LoginSecrets, newPassword, problemWithLogin } from './login-secrets.ts';
 import {
+  materialIn,
+  ownerUidOf,
   type SecretLook,
   SecretReader,
   secretsIn,
@@ -237,10 +239,7 @@ function decode(raw: unknown, before: Known | undefined): Known {
   const version = textAt(recordAt(raw, 'metadata'), 'resourceVersion') ?? '';
   if (before?.version === version) return before;
   const data = recordAt(raw, 'data');
-  const [certificate, key, authorities] = ['tls.crt', 'tls.key', 'ca.crt'].map((name) =>
-    secretText(data, name),
-  );
-  return { raw, version, data, inspected: inspect({ certificate, key, authorities }) };
+  return { raw, version, data, inspected: inspect(materialIn(data)) };
 }
 
 function givenOf(user: EtcdUser, found: SecretLook<Known>, own: SecretLook<Known>): GivenPassword {
