@@ -21,6 +21,8 @@ const BARE_CHANGES: Readonly<Record<string, string>> = {
   'server/log/audit-file.ts': 'open',
   'server/log/logging.ts': 'open',
   'server/log/rotating-file.ts': 'appendFile createWriteStream open rename',
+  // A journal whose last lines may be lost: their clients log in again.
+  'server/storage/token-file.ts': 'appendFile',
   // Caches, probes and temporary files, which no later process relies on.
   'lib/process/cached-loader.ts': 'rename writeFile',
   'operator/kubectl/etcdctl.ts': 'writeFile',

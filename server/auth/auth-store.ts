@@ -89,6 +89,7 @@ export class AuthStore implements PasswordSource {
   /** Reloads the state from the backend. Throws AuthRecordError. */
   restore(): void {
     const wasEnabled = this.#isEnabled;
+    const formerRevision = this.#revision;
     const formerUsers = this.#users;
     this.#users = new Map();
     for (const [, value] of this.#backend.entries('authUsers')) {
@@ -109,15 +110,17 @@ export class AuthStore implements PasswordSource {
       this.#commitRevision();
       this.#backend.commit();
     }
+    // A member that catches up by a snapshot has not applied the changes one by one. Any of them
+    // may have been `auth disable`, which leaves no other trace. The peers know which tokens are
+    // left.
+    if (wasEnabled && this.#revision !== formerRevision) this.#tokens.disable();
     if (this.#isEnabled) this.#tokens.enable();
-    else if (wasEnabled) this.#tokens.disable();
-    // A member that catches up by a snapshot has not applied these changes one by one.
+    this.#tokens.onSnapshot?.();
     const loggedOut = new Set<string>();
     for (const { name, password } of formerUsers.values()) {
       const user = this.#users.get(name);
       if (user === undefined || compareBytes(user.password, password) !== 0) loggedOut.add(name);
     }
-    for (const name of loggedOut) this.#tokens.dropUser(name);
     this.onChanged(loggedOut);
   }
 
@@ -344,6 +347,7 @@ export class AuthStore implements PasswordSource {
   #commitRevision(loggedOut: ReadonlySet<string> = NOBODY): void {
     this.#revision++;
     this.#backend.put('auth', REVISION_KEY, uint64Bytes(BigInt(this.#revision)));
+    this.#tokens.onRevision?.();
     this.onChanged(loggedOut);
   }
 

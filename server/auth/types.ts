@@ -56,6 +56,10 @@ export interface TokenKeeper {
   /** Authentication was enabled, or the store was replaced while it is on. */
   enable(): void;
   disable(): void;
+  /** The auth revision has changed. */
+  onRevision?(): void;
+  /** The store was replaced, so logins may have been skipped. */
+  onSnapshot?(): void;
 }
 
 export interface Login {

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { AccessRules, Identity } from '../auth/types.ts';
+import type { Refusals } from './refusals.ts';
 import type { Tokens } from './tokens.ts';
 
 /** The parts of a call that identify its caller. */
@@ -22,6 +23,7 @@ export interface CallerDeps {
   readonly tokens: Tokens;
   /** --client-cert-auth: every TLS connection has shown a certificate. */
   readonly clientCertAuth: boolean;
+  readonly refusals?: Refusals;
   readonly logger: Logger;
 }
 
@@ -37,12 +39,16 @@ export class Callers {
    * invalidAuthToken: an invalid token never falls back to the certificate.
    */
   identityOf(call: IdentifiedCall): Identity | undefined {
-    const { rules, tokens, logger } = this.#deps;
+    const { rules, tokens, refusals, logger } = this.#deps;
     if (!rules.isEnabled) return undefined;
     const token = tokenOf(call);
     if (token === undefined) return this.#ofCertificate(call);
     const identity = tokens.holderOf(token, rules.revision);
-    if (identity !== undefined) return identity;
+    if (identity !== undefined) {
+      refusals?.noteAccepted(token);
+      return identity;
+    }
+    refusals?.noteRefused(token);
     logger.warn('invalid auth token', { 'token-fingerprint': fingerprint(token) });
     throw new EtcdError('invalidAuthToken');
   }

@@ -6,8 +6,63 @@ export const SIMPLE_TOKEN_LETTERS = 16;
 /** etcd: simple_token.go simpleTokenTTLDefault, for a --auth-token-ttl of 0. */
 export const TOKEN_TTL_SECONDS_DEFAULT = 300;
 
-/** Simple tokens of all users, about 50 MB: 700 logins a second at the default TTL. */
+/** Simple tokens of all users, about 70 MB: 700 logins a second at the default TTL. */
 export const SIMPLE_TOKENS_MAX = 200_000;
+
+/** 144 bits, more than a token has. */
+export const TOKEN_HASH_BYTES = 18;
+
+/**
+ * The journal and the other members learn of a token's use this late at most. After a crash, a
+ * token may end that much early.
+ */
+export const USE_LAG_MS_MAX = 10_000;
+export const USE_LAG_TTL_FRACTION = 0.2;
+
+/** A line of a table has about 35 kB. */
+export const TOKENS_PER_LINE = 1000;
+
+/**
+ * Between writes of the journal. Well below the store's commit interval, after which a crash would
+ * lose a login.
+ */
+export const JOURNAL_PAUSE_MS = 10;
+
+/**
+ * The pause grows with the tokens written, so that encoding takes about a twentieth of the time.
+ */
+export const JOURNAL_TOKENS_PER_MS = 50;
+
+/** After a failed write, as on a full disk. */
+export const JOURNAL_RETRY_MS = 5000;
+
+/**
+ * The journal is rewritten once twice the live tokens and this many, about 100 kB, were appended.
+ */
+export const JOURNAL_SPARE_RECORDS = 1000;
+
+/**
+ * How long a member waits for its peers' tokens. Less than WAITING_MS_MAX, since calls wait too.
+ */
+export const CATCH_UP_MS_MAX = 2000;
+
+/** Before asking a peer again that is starting, or at another auth revision. */
+export const CATCH_UP_RETRY_MS = 100;
+
+/** Refusals of one token in a row that are never delayed: clients retry a few times at most. */
+export const REFUSALS_UNPACED = 10;
+
+/** A delay is this part of the time for which the token has been refused, or of the call's time. */
+export const REFUSAL_DELAY_FRACTION = 0.25;
+
+/** A loop then makes two calls a second. */
+export const REFUSAL_DELAY_MS_MAX = 500;
+
+/** A client that pauses this long after a refusal needs no pacing. */
+export const REFUSAL_RUN_GAP_MS: number = REFUSAL_DELAY_MS_MAX + 400;
+
+/** Refused tokens that are remembered. Each is at most as long as a request's headers. */
+export const REFUSED_TOKENS_MAX = 1000;
 
 /** etcd: simple_token.go simpleTokenTTLResolution. */
 export const TOKEN_SWEEP_MS = 1000;

@@ -1,16 +1,32 @@
 // Simple tokens consist of random letters and a log index. Every member learns them by applying the
-// log and keeps them in memory while they are in use. etcd: server/auth/simple_token.go.
+// log and keeps them while they are in use. They are known by their hashes, which is all that the
+// journal and the other members get. etcd: server/auth/simple_token.go.
 
-import { randomInt } from 'node:crypto';
+import { createHash, randomInt } from 'node:crypto';
 import { must } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Identity, Login } from '../auth/types.ts';
-import { SIMPLE_TOKEN_LETTERS, SIMPLE_TOKENS_MAX, TOKEN_TTL_SECONDS_DEFAULT } from './limits.ts';
-import type { IssuedLogin, Tokens } from './tokens.ts';
+import {
+  SIMPLE_TOKEN_LETTERS,
+  SIMPLE_TOKENS_MAX,
+  TOKEN_HASH_BYTES,
+  TOKEN_TTL_SECONDS_DEFAULT,
+  USE_LAG_MS_MAX,
+  USE_LAG_TTL_FRACTION,
+} from './limits.ts';
+import type { TokenRecord } from './token-table.ts';
+import type { IssuedLogin, OpenStream, Tokens } from './tokens.ts';
 
 interface Holder {
+  readonly hash: string;
+  /** Undefined until a client shows it. */
+  token: string | undefined;
   identity: Identity;
+  /** Its login, or its last known use on any member. */
   usedMs: number;
+  usedHereMs: number;
+  /** The `usedMs` that the journal has. */
+  savedMs: number;
   /** When it was last inserted. The table is in this order. */
   placedMs: number;
 }
@@ -18,31 +34,46 @@ interface Holder {
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
 export class SimpleTokens implements Tokens {
+  readonly ttlMs: number;
+  /** How late the journal and the other members may learn of a use. */
+  readonly lagMs: number;
+  /** Called when the journal has something to write. */
+  onChanged: () => void = () => undefined;
+  /** Called when a snapshot has skipped logins. */
+  onGap: () => void = () => undefined;
   readonly #clock: Clock;
-  readonly #ttlMs: number;
+  /** By hash. */
   readonly #holders: Map<string, Holder> = new Map();
-  readonly #tokensOf: Map<string, Set<string>> = new Map();
+  /** By token, so that only the first call with a token pays for its hash. */
+  readonly #shown: Map<string, Holder> = new Map();
+  readonly #holdersOf: Map<string, Set<Holder>> = new Map();
+  readonly #unsaved: Set<Holder> = new Set();
+  /** By the hash of their token, which need not be known yet. */
+  readonly #streams: Map<string, Set<OpenStream>> = new Map();
+  /** While the member catches up: the logins from the log, whose age it cannot know, by index. */
+  #undated: Map<Holder, number> | undefined = undefined;
   #isEnabled = false;
 
   constructor(ttlSeconds: number, clock: Clock) {
     this.#clock = clock;
-    this.#ttlMs = (ttlSeconds > 0 ? ttlSeconds : TOKEN_TTL_SECONDS_DEFAULT) * 1000;
+    this.ttlMs = (ttlSeconds > 0 ? ttlSeconds : TOKEN_TTL_SECONDS_DEFAULT) * 1000;
+    this.lagMs = Math.min(USE_LAG_MS_MAX, USE_LAG_TTL_FRACTION * this.ttlMs);
   }
 
   get count(): number {
     return this.#holders.size;
   }
 
-  /** Each use resets the token's TTL on this member. */
+  get isCatchingUp(): boolean {
+    return this.#undated !== undefined;
+  }
+
+  /** Each use resets the token's TTL. */
   holderOf(token: string, revision: number): Identity | undefined {
-    const holder = this.#holders.get(token);
-    if (holder === undefined) return undefined;
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - holder.usedMs > this.#ttlMs) {
-      this.#delete(token, holder);
-      return undefined;
-    }
-    holder.usedMs = nowMs;
+    const holder = this.#find(token, nowMs);
+    if (holder === undefined) return undefined;
+    this.#use(holder, nowMs);
     // A simple token has the user's current permissions, not those at login.
     if (holder.identity.revision !== revision) {
       holder.identity = { name: holder.identity.name, revision };
@@ -50,8 +81,14 @@ export class SimpleTokens implements Tokens {
     return holder.identity;
   }
 
+  /** etcd: the token expires, and a watch stream then refuses every new watch. */
+  keepAlive(token: string, stream: OpenStream): void {
+    const hash = this.#find(token, this.#clock.monotonicMs())?.hash ?? hashOf(token);
+    this.#streams.set(hash, (this.#streams.get(hash) ?? new Set()).add(stream));
+  }
+
   awaitedIndexOf(token: string): number {
-    if (this.#holders.has(token)) return 0;
+    if (this.#find(token, this.#clock.monotonicMs()) !== undefined) return 0;
     const dot = token.indexOf('.');
     const digits = token.slice(dot + 1);
     // A token holds the index before its login's entry. etcd waits only for that index, so it can
@@ -69,21 +106,22 @@ export class SimpleTokens implements Tokens {
     done(assigned);
   }
 
-  assign({ name, simpleToken, index, revision }: Login): string {
+  // ---- what the auth store reports
+
+  assign({ name, simpleToken, index }: Login): string {
     const token = `${simpleToken}.${index}`;
-    if (!this.#isEnabled) return token;
-    const nowMs = this.#clock.monotonicMs();
-    this.#holders.set(token, { identity: { name, revision }, usedMs: nowMs, placedMs: nowMs });
-    const tokens = this.#tokensOf.get(name);
-    if (tokens === undefined) this.#tokensOf.set(name, new Set([token]));
-    else tokens.add(token);
+    const hash = hashOf(token);
+    // A login that is applied again, or late, does not make its token any younger.
+    if (!this.#isEnabled || this.#holders.has(hash)) return token;
+    const holder = this.#add(hash, name, this.#clock.monotonicMs());
+    if (this.#undated === undefined) this.#noteUnsaved(holder);
+    else this.#undated.set(holder, index + 1);
     if (this.#holders.size > SIMPLE_TOKENS_MAX) this.#evict();
     return token;
   }
 
   dropUser(name: string): void {
-    for (const token of this.#tokensOf.get(name) ?? []) this.#holders.delete(token);
-    this.#tokensOf.delete(name);
+    for (const holder of this.#holdersOf.get(name) ?? []) this.#delete(holder);
   }
 
   enable(): void {
@@ -92,37 +130,167 @@ export class SimpleTokens implements Tokens {
 
   disable(): void {
     this.#isEnabled = false;
-    this.#holders.clear();
-    this.#tokensOf.clear();
+    for (const holder of this.#holders.values()) this.#delete(holder);
+  }
+
+  onRevision(): void {
+    this.onChanged();
+  }
+
+  onSnapshot(): void {
+    this.onGap();
+    this.onChanged();
+  }
+
+  // ---- the journal and the other members
+
+  /** From now on, a login from the log is not valid until a record dates it. */
+  beginCatchUp(): void {
+    this.#undated ??= new Map();
   }
 
   /**
-   * Deletes expired tokens. Scans only the oldest entries, and moves recently used ones to the end.
+   * The live tokens up to `index` have been merged, so the other logins up to there have expired.
+   */
+  endCatchUp(index: number): void {
+    for (const [holder, loginIndex] of this.#undated ?? []) {
+      if (loginIndex <= index) this.#delete(holder);
+      else this.#noteUnsaved(holder);
+    }
+    this.#undated = undefined;
+  }
+
+  /** The valid tokens; with `usedHereWithinMs`, only those that this member's clients have used. */
+  records(usedHereWithinMs: number = Number.POSITIVE_INFINITY): TokenRecord[] {
+    const nowMs = this.#clock.monotonicMs();
+    const records: TokenRecord[] = [];
+    for (const holder of this.#holders.values()) {
+      if (nowMs - holder.usedHereMs > usedHereWithinMs || this.#undated?.has(holder)) continue;
+      if (nowMs - holder.usedMs <= this.ttlMs) records.push(recordOf(holder, nowMs));
+    }
+    return records;
+  }
+
+  /** The tokens that are new to the journal, or much younger than it says. */
+  takeUnsaved(): TokenRecord[] {
+    const nowMs = this.#clock.monotonicMs();
+    const holders = [...this.#unsaved];
+    this.#unsaved.clear();
+    for (const holder of holders) holder.savedMs = holder.usedMs;
+    return holders.map((holder) => recordOf(holder, nowMs));
+  }
+
+  /** Adds tokens that are known not to be revoked. The records were made `ageMs` ago. */
+  merge(records: readonly TokenRecord[], ageMs: number): void {
+    if (!this.#isEnabled) return;
+    const madeMs = this.#clock.monotonicMs() - ageMs;
+    for (const { hash, name, idleMs } of records) {
+      const usedMs = madeMs - idleMs;
+      const known = this.#holders.get(hash);
+      if (known === undefined && this.#holders.size >= SIMPLE_TOKENS_MAX) continue;
+      const holder = known ?? this.#add(hash, name, usedMs);
+      const wasUndated = this.#undated?.delete(holder) === true;
+      if (wasUndated || usedMs > holder.usedMs) holder.usedMs = usedMs;
+      if (holder.usedMs - holder.savedMs > this.lagMs) this.#noteUnsaved(holder);
+    }
+  }
+
+  // ---- expiry
+
+  /**
+   * Counts open streams as uses, and deletes expired tokens. Scans only the oldest entries, and
+   * moves recently used ones to the end.
    */
   sweep(): void {
     const nowMs = this.#clock.monotonicMs();
-    for (const [token, holder] of this.#holders) {
-      if (nowMs - holder.placedMs <= this.#ttlMs) return;
-      if (nowMs - holder.usedMs > this.#ttlMs) {
-        this.#delete(token, holder);
+    for (const hash of this.#streams.keys()) {
+      const holder = this.#hasOpenStream(hash) ? this.#holders.get(hash) : undefined;
+      if (holder !== undefined && !this.#undated?.has(holder)) this.#use(holder, nowMs);
+    }
+    for (const [hash, holder] of this.#holders) {
+      if (nowMs - holder.placedMs <= this.ttlMs) return;
+      if (nowMs - holder.usedMs > this.ttlMs) {
+        this.#delete(holder);
         continue;
       }
       holder.placedMs = nowMs;
-      this.#holders.delete(token);
-      this.#holders.set(token, holder);
+      this.#holders.delete(hash);
+      this.#holders.set(hash, holder);
     }
+  }
+
+  /** Also forgets the streams that have ended. */
+  #hasOpenStream(hash: string): boolean {
+    const streams = this.#streams.get(hash);
+    if (streams === undefined) return false;
+    for (const stream of streams) if (stream.finished) streams.delete(stream);
+    if (streams.size === 0) this.#streams.delete(hash);
+    return streams.size > 0;
+  }
+
+  #find(token: string, nowMs: number): Holder | undefined {
+    const holder = this.#shown.get(token) ?? this.#holders.get(hashOf(token));
+    if (holder === undefined || this.#undated?.has(holder)) return undefined;
+    if (nowMs - holder.usedMs > this.ttlMs && !this.#hasOpenStream(holder.hash)) {
+      this.#delete(holder);
+      return undefined;
+    }
+    if (holder.token === undefined) {
+      holder.token = token;
+      this.#shown.set(token, holder);
+    }
+    return holder;
+  }
+
+  #use(holder: Holder, nowMs: number): void {
+    holder.usedMs = nowMs;
+    holder.usedHereMs = nowMs;
+    if (nowMs - holder.savedMs > this.lagMs) this.#noteUnsaved(holder);
+  }
+
+  #noteUnsaved(holder: Holder): void {
+    this.#unsaved.add(holder);
+    this.onChanged();
+  }
+
+  #add(hash: string, name: string, usedMs: number): Holder {
+    const holder: Holder = {
+      hash,
+      token: undefined,
+      identity: { name, revision: 0 },
+      usedMs,
+      usedHereMs: Number.NEGATIVE_INFINITY,
+      savedMs: Number.NEGATIVE_INFINITY,
+      placedMs: this.#clock.monotonicMs(),
+    };
+    this.#holders.set(hash, holder);
+    this.#holdersOf.set(name, (this.#holdersOf.get(name) ?? new Set()).add(holder));
+    return holder;
   }
 
   /** The user with the most tokens loses its oldest, as if that had expired. */
   #evict(): void {
-    const [token = ''] = [...this.#tokensOf.values()].reduce((a, b) => (b.size > a.size ? b : a));
-    this.#delete(token, must(this.#holders.get(token), 'a token has a holder'));
+    const [oldest] = [...this.#holdersOf.values()].reduce((a, b) => (b.size > a.size ? b : a));
+    this.#delete(must(oldest, 'a user has a token'));
   }
 
-  #delete(token: string, { identity }: Holder): void {
-    this.#holders.delete(token);
-    const tokens = this.#tokensOf.get(identity.name);
-    tokens?.delete(token);
-    if (tokens?.size === 0) this.#tokensOf.delete(identity.name);
+  #delete(holder: Holder): void {
+    const { hash, token, identity } = holder;
+    this.#holders.delete(hash);
+    if (token !== undefined) this.#shown.delete(token);
+    this.#unsaved.delete(holder);
+    this.#undated?.delete(holder);
+    const holders = this.#holdersOf.get(identity.name);
+    holders?.delete(holder);
+    if (holders?.size === 0) this.#holdersOf.delete(identity.name);
   }
+}
+
+/** A token has 91 random bits, so a plain hash cannot be reversed. */
+function hashOf(token: string): string {
+  return createHash('sha256').update(token).digest().toString('base64url', 0, TOKEN_HASH_BYTES);
+}
+
+function recordOf({ hash, identity, usedMs }: Holder, nowMs: number): TokenRecord {
+  return { hash, name: identity.name, idleMs: Math.ceil(nowMs - usedMs) };
 }

@@ -8,12 +8,20 @@ export interface Tokens extends TokenKeeper {
    * the current auth revision, for tokens that carry none.
    */
   holderOf(token: string, revision: number): Identity | undefined;
+  /** Keeps a simple token from expiring while the stream is open. A revocation still ends it. */
+  keepAlive?(token: string, stream: OpenStream): void;
+  /** True while the member may still learn tokens from its peers, whatever their index. */
+  readonly isCatchingUp?: boolean;
   /** The log index that must be applied before the token can be validated, or 0. */
   awaitedIndexOf(token: string): number;
   /** The random part of a new token, which all members learn; empty when tokens are signed. */
   newSecret(): string;
   /** Produces the token for a login. `assigned` is the result of `assign` during apply. */
   issue(login: IssuedLogin, done: (result: string | Error) => void): void;
+}
+
+export interface OpenStream {
+  readonly finished: boolean;
 }
 
 export interface IssuedLogin {

@@ -1,6 +1,6 @@
 // Holds calls that arrive before their token's log entry is applied, as when a client logs in on
-// one member and calls another that lags slightly. etcd: simple_token.go isValidSimpleToken, which
-// has no limits.
+// one member and calls another that lags slightly, and calls that are paced. etcd: simple_token.go
+// isValidSimpleToken, which has no limits.
 
 import { FairShare, type Owner } from '../../lib/base/fair-share.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
@@ -14,6 +14,8 @@ import {
 export interface WaitingCall {
   /** The log index to wait for. */
   readonly index: number;
+  /** The least time to wait. */
+  readonly delayMs?: number;
   readonly owner?: Owner;
   /** Memory that the call holds while waiting. */
   readonly heldBytes: number;
@@ -26,6 +28,7 @@ export interface WaitingCall {
 }
 
 interface TimedCall extends WaitingCall {
+  readonly startMs: number;
   readonly endMs: number;
 }
 
@@ -59,11 +62,13 @@ export class WaitingCalls {
 
   /** Returns false if there is no need to wait or the queue is full. */
   add(call: WaitingCall): boolean {
-    if (call.index <= this.#appliedIndex()) return false;
+    const { index, delayMs = 0 } = call;
+    if (index <= this.#appliedIndex() && delayMs <= 0) return false;
     if (!this.#bytes.fits(call.owner, call.heldBytes) || !this.#slots.take(call.owner))
       return false;
     this.#bytes.add(call.owner, call.heldBytes);
-    this.#calls.push({ ...call, endMs: this.#nowMs() + WAITING_MS_MAX });
+    const nowMs = this.#nowMs();
+    this.#calls.push({ ...call, startMs: nowMs + delayMs, endMs: nowMs + WAITING_MS_MAX });
     this.#cancel ??= this.#scheduler.every(WAITING_CHECK_MS, () => this.#check());
     return true;
   }
@@ -78,8 +83,9 @@ export class WaitingCalls {
         if (isCaughtUp) this.#caughtUpMs = nowMs;
       });
     }
-    const isDue = ({ index, endMs, stream }: TimedCall): boolean =>
-      index <= applied || endMs <= (stream?.finished === false ? this.#caughtUpMs : nowMs);
+    const isDue = ({ index, startMs, endMs, stream }: TimedCall): boolean =>
+      (index <= applied && startMs <= nowMs) ||
+      endMs <= (stream?.finished === false ? this.#caughtUpMs : nowMs);
     const due = this.#calls.filter(isDue);
     if (due.length === 0) return;
     this.#calls = this.#calls.filter((call) => !isDue(call));

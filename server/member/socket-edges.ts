@@ -20,6 +20,7 @@ import { CALLS_GRACE_MS, HASH_QUESTION_MS } from './parts/limits.ts';
 import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from './parts/member-edges.ts';
 import type { MemberParts } from './parts/member-parts.ts';
 import { findMemoryBudget } from './parts/memory-limit.ts';
+import { type KeptTokens, keepTokens } from './peers/kept-tokens.ts';
 import { leaderLinks } from './peers/leader-links.ts';
 import { openPeerListeners } from './peers/peer-listeners.ts';
 import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
@@ -106,7 +107,9 @@ function connect(
         (url) => statusAt(transport.connector, url).then(readStatus),
       ),
   });
-  const network = createPeerNetwork(member, ports, logging);
+  const tokenLogger = logging.logger('identity/token-journal.ts');
+  const tokens = keepTokens(member, (): PeerConnector => transport.connector, tokenLogger);
+  const network: PeerNetwork = createPeerNetwork(member, ports, logging, tokens?.answer);
   const { transport, peerClient } = network;
   const raise = new RaiseSupport(member);
   network.server.prependListener('request', ({ headers }) => {
@@ -114,7 +117,8 @@ function connect(
     support.onRequest(headers);
     notePriority(member, headers);
   });
-  const sockets = new MemberSockets(context, { member, services, network, leases: ports.leases });
+  const { leases } = ports;
+  const sockets = new MemberSockets(context, { member, services, network, leases, tokens });
   const { reaches } = member.host;
   const { clusterId } = member.membership;
   return {
@@ -150,6 +154,7 @@ interface Served extends Pick<PeerPorts, 'leases'> {
   readonly member: MemberParts;
   readonly services: Services;
   readonly network: PeerNetwork;
+  readonly tokens: KeptTokens | undefined;
 }
 
 /** Declares the components that listen. */
@@ -176,7 +181,14 @@ class MemberSockets {
 
   async openPeers(): Promise<void> {
     const { config, logging, life } = this.#context;
-    const { member, network, services } = this.#served;
+    const { member, network, services, tokens } = this.#served;
+    await life.start({
+      name: 'tokens',
+      phase: 'archive',
+      start: () => tokens?.load(),
+      stop: () => tokens?.stop(),
+      halt: () => tokens?.halt(),
+    });
     await life.onStop({ name: 'services', phase: 'clients', close: () => services.close() });
     logPeerCertificate(config, member.registry);
     const { urls } = await life.start({
@@ -218,8 +230,9 @@ class MemberSockets {
 
   async serve(): Promise<void> {
     const { config, logging, life } = this.#context;
-    const { member, services } = this.#served;
+    const { member, services, tokens } = this.#served;
     const logger = logging.logger(CALLER);
+    tokens?.start();
     if (member.storage.files !== undefined) finishReplacement(member, logger);
     const [{ archive }, { recentLog }] = [config, member];
     if (archive !== undefined && recentLog !== undefined) {

@@ -1,5 +1,6 @@
 // Delays a call until this member knows its token. A client that logs in on one member and calls
-// another can outrun replication. The services do all other token checks.
+// another can outrun replication. A call whose token was refused again and again waits too. The
+// services do all other token checks.
 
 import { copyBytes } from '../../lib/base/bytes.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
@@ -9,12 +10,17 @@ import { failCall } from './status.ts';
 export interface TokenWait {
   /** The log index that must be applied before the call's token can be validated, or 0. */
   awaitedIndexOf(call: GrpcCall): number;
+  /** How long the call waits because its token is refused repeatedly, or 0. */
+  delayMsOf(call: GrpcCall): number;
+  /** Keeps the token of a stream from expiring while that is open. */
+  keepToken(stream: GrpcCall): void;
   /**
    * Returns false if there is no need to wait or the queue is full. Otherwise calls `proceed` once,
    * later.
    */
   add(wait: {
     readonly index: number;
+    readonly delayMs: number;
     readonly owner: string;
     readonly heldBytes: number;
     readonly stream?: GrpcCall;
@@ -45,13 +51,14 @@ function awaitToken(method: GrpcMethod, wait: TokenWait): GrpcMethod {
       return {
         kind: 'bidi',
         open: (call) => {
+          wait.keepToken(call);
           const listener = method.open(call);
           const index = wait.awaitedIndexOf(call);
+          const delayMs = wait.delayMsOf(call);
           const proceed = (): void => call.resume();
           const owner = addressOwner(call.peer.remoteAddress);
-          if (index > 0 && wait.add({ index, owner, heldBytes: 0, stream: call, proceed })) {
-            call.pause();
-          }
+          const waiting = { index, delayMs, owner, heldBytes: 0, stream: call, proceed };
+          if ((index > 0 || delayMs > 0) && wait.add(waiting)) call.pause();
           return listener;
         },
       };
@@ -64,13 +71,16 @@ function afterToken<Call extends GrpcCall & { message: Uint8Array }>(
 ): (call: Call) => void {
   return (call) => {
     const index = wait.awaitedIndexOf(call);
-    if (index === 0 || !handleLater(call, index, handle, wait)) handle(call);
+    const delayMs = wait.delayMsOf(call);
+    if (call.kind === 'serverStream') wait.keepToken(call);
+    const isDue = index === 0 && delayMs <= 0;
+    if (isDue || !handleLater(call, { index, delayMs }, handle, wait)) handle(call);
   };
 }
 
 function handleLater<Call extends GrpcCall & { message: Uint8Array }>(
   call: Call,
-  index: number,
+  until: { readonly index: number; readonly delayMs: number },
   handle: (call: Call) => void,
   wait: TokenWait,
 ): boolean {
@@ -86,5 +96,5 @@ function handleLater<Call extends GrpcCall & { message: Uint8Array }>(
     }
   };
   const owner = addressOwner(call.peer.remoteAddress);
-  return wait.add({ index, owner, heldBytes: message.length, proceed });
+  return wait.add({ ...until, owner, heldBytes: message.length, proceed });
 }

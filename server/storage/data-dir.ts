@@ -49,7 +49,7 @@ const DATA_DIR: Contents = {
   directories: /^member(?:\.replaced-[0-9a-f]+)?$/,
 };
 const MEMBER: Contents = {
-  files: /^PASSWORD(?:\.tmp)?$/,
+  files: /^(?:PASSWORD|TOKENS)(?:\.tmp)?$/,
   directories: /^(?:wal|snap|rocks(?:\.old(?:\.\d+)?)?|verify\.tmp)$/,
 };
 const SNAP: Contents = {

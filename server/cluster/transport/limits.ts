@@ -241,3 +241,9 @@ export const REPORTED_TEXT_LENGTH_MAX = 300;
 
 /** The receiver gets `snapshotSaveMs` for every so many bytes, which may expand tenfold. */
 export const SNAPSHOT_SAVED_BYTES: number = 2 * 1024 * 1024 * 1024;
+
+/** A table of 200,000 tokens has 7 MB; the rest is for the names of users. */
+export const TOKENS_ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
+
+/** Enough for the largest table on a slow link. */
+export const TOKENS_QUESTION_MS = 10_000;

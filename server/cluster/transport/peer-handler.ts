@@ -12,18 +12,22 @@ import { FILES_SNAPSHOT_PATH } from './snapshot-offer.ts';
 import { SnapshotRoute } from './snapshot-route.ts';
 import { STORE_COPY_PATH, serveStoreCopy } from './store-copy.ts';
 import { STREAM_PREFIX } from './stream-kind.ts';
+import { serveTokens, TOKENS_PATH, type TokenAnswer } from './token-route.ts';
 import type { PeerNodePort } from './types.ts';
 
 export interface PeerHandlerDeps {
   readonly transport: PeerTransport;
   readonly node: PeerNodePort;
+  /** Undefined unless the member has simple tokens. */
+  readonly tokens?: TokenAnswer | undefined;
 }
 
 export type PeerHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
-export function createPeerHandler({ transport, node }: PeerHandlerDeps): PeerHandler {
+export function createPeerHandler(deps: PeerHandlerDeps): PeerHandler {
+  const { transport } = deps;
   const { logger } = transport.context;
-  const route = createRouter(transport, node);
+  const route = createRouter(deps);
   return (request, response) => {
     // A connection error closes the connection. The body's reader gets the error separately.
     request.on('error', () => response.destroy());
@@ -60,7 +64,7 @@ export function createPeerServer(deps: PeerHandlerDeps): Server {
 
 type Router = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
-function createRouter(transport: PeerTransport, node: PeerNodePort): Router {
+function createRouter({ transport, node, tokens }: PeerHandlerDeps): Router {
   const members = new MemberRoutes(transport.context, node);
   const snapshots = new SnapshotRoute(transport);
   return async (request, response) => {
@@ -94,6 +98,8 @@ function createRouter(transport: PeerTransport, node: PeerNodePort): Router {
       default:
         if (path.startsWith(STREAM_PREFIX)) serveStream(transport, request, response, path);
         else if (path.startsWith(PROMOTE_PREFIX)) await members.promote(request, response, path);
+        else if (path === TOKENS_PATH && tokens !== undefined)
+          serveTokens(transport.context.identity.clusterId, tokens, request, response);
         else answerError(response, 404, '404 page not found');
     }
   };

@@ -7,9 +7,10 @@ import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { Identity } from '../../auth/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
-import { Callers, type IdentifiedCall } from '../../identity/callers.ts';
+import { Callers, type IdentifiedCall, tokenOf } from '../../identity/callers.ts';
 import { openTokens } from '../../identity/open-tokens.ts';
 import { Passwords } from '../../identity/passwords.ts';
+import { Refusals } from '../../identity/refusals.ts';
 import type { Tokens } from '../../identity/tokens.ts';
 import { WaitingCalls } from '../../identity/waiting-calls.ts';
 import { type CallAccess, unlessOutdated } from '../../rpc/access.ts';
@@ -43,11 +44,13 @@ export function createCallAccess(
 ): MemberAccess {
   const rules = node.applier.access;
   const { clientCertAuth } = config.clientTls;
-  const callers = new Callers({ rules, tokens, clientCertAuth, logger });
+  const nowMs = (): number => SYSTEM_CLOCK.monotonicMs();
+  const refusals = new Refusals(nowMs);
+  const callers = new Callers({ rules, tokens, clientCertAuth, refusals, logger });
   const waiting = new WaitingCalls(
-    () => node.appliedIndex,
+    () => (tokens.isCatchingUp === true ? 0 : node.appliedIndex),
     host.scheduler,
-    () => SYSTEM_CLOCK.monotonicMs(),
+    nowMs,
     (done) => node.readIndex({ onReadable: (error) => done(error === undefined) }),
   );
   return {
@@ -55,6 +58,14 @@ export function createCallAccess(
     identityOf: (call) => callers.identityOf(call),
     nameOf: (call) => callers.nameOf(call),
     awaitedIndexOf: (call) => callers.awaitedIndexOf(call),
+    delayMsOf: (call) => {
+      const token = rules.isEnabled ? tokenOf(call) : undefined;
+      return token === undefined ? 0 : refusals.delayMsOf(token, call.deadlineMs);
+    },
+    keepToken: (stream) => {
+      const token = rules.isEnabled ? tokenOf(stream) : undefined;
+      if (token !== undefined) tokens.keepAlive?.(token, stream);
+    },
     add: (call) => waiting.add(call),
   };
 }

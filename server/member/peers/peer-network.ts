@@ -9,6 +9,7 @@ import type { Asker } from '../../cluster/transport/cluster-queries.ts';
 import { maybeServeRenewals } from '../../cluster/transport/lease-port.ts';
 import { createPeerServer } from '../../cluster/transport/peer-handler.ts';
 import { PeerTransport } from '../../cluster/transport/peer-transport.ts';
+import type { TokenAnswer } from '../../cluster/transport/token-route.ts';
 import type { FirstLook } from '../../listen/types.ts';
 import type { Logging } from '../../log/logging.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
@@ -40,6 +41,7 @@ export function createPeerNetwork(
   }: Parts<'config' | 'storage' | 'membership' | 'registry'>,
   { raft, snapshots, node, onRemoved }: PeerPorts,
   logging: Logging,
+  tokens: TokenAnswer | undefined,
 ): PeerNetwork {
   const { nodeId, clusterId } = storage.metadata;
   const tls = peerClientTls(config);
@@ -75,7 +77,7 @@ export function createPeerNetwork(
       connector: transport.connector,
       logger: logging.logger('cluster/transport/cluster-queries.ts'),
     },
-    server: createPeerServer({ transport, node }),
+    server: createPeerServer({ transport, node, tokens }),
     serveRenewals: (socket, first, giveBack) => maybeServeRenewals(node, socket, first, giveBack),
     onChanged: (outcome) => changePeers(transport, outcome, nodeId),
     setSuspended: (isSuspended) => {

@@ -206,7 +206,7 @@ describe('an auth store', () => {
     expect(other.store.revision).toBe(world.store.revision);
     expect(other.store.rightsOf('old')).toBeUndefined();
     expect(other.store.rightsOf('a')?.write.covers(utf8Bytes('k'), utf8Bytes(''))).toBe(true);
-    expect(other.tokens.told).toEqual(['enable', 'drop old']);
+    expect(other.tokens.told).toEqual(['enable']);
   });
 });
 

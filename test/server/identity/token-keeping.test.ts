@@ -1,0 +1,235 @@
+// The journal and the sharing of simple tokens, and the pacing of refusals, with time that a test
+// moves. A failure lets somebody in too long, throws somebody out, or writes without bound.
+import { describe, expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { Refusals } from '../../../server/identity/refusals.ts';
+import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
+import { TokenJournal } from '../../../server/identity/token-journal.ts';
+import { TokenSharing } from '../../../server/identity/token-sharing.ts';
+import { SteppedTime } from '../../support/stepped-scheduler.ts';
+
+async function pass(time: SteppedTime, spanMs: number, stepMs = 100): Promise<void> {
+  for (let ms = 0; ms < spanMs; ms += stepMs) {
+    time.advance(stepMs);
+    await new Promise(setImmediate);
+  }
+}
+
+function open(time: SteppedTime, ttlSeconds = 10, revision = 3) {
+  const tokens = new SimpleTokens(ttlSeconds, time);
+  tokens.enable();
+  const rules = { isEnabled: true, revision };
+  return {
+    deps: { tokens, rules, clock: time, scheduler: time },
+    tokens,
+    rules,
+    login: (simpleToken: string, index = 7) =>
+      tokens.assign({ name: 'ada', simpleToken, index, revision }),
+    knows: (token: string) => tokens.awaitedIndexOf(token) === 0,
+  };
+}
+
+describe('the journal', () => {
+  class File {
+    text = '';
+    isFull = false;
+    writeCount = 0;
+    read = async () => this.text;
+    remove = () => this.replace('');
+    append = (text: string) => this.replace(this.text + text);
+    replace = async (text: string) => {
+      this.writeCount++;
+      if (this.isFull) throw new Error('no space left on device');
+      this.text = text;
+    };
+  }
+
+  async function start(time: SteppedTime, file: File, ttlSeconds = 10, revision = 3) {
+    const member = open(time, ttlSeconds, revision);
+    const warnings: string[] = [];
+    const logger = { ...SILENT_LOGGER, warn: (text: string) => warnings.push(text) };
+    const journal = new TokenJournal({ ...member.deps, file, logger });
+    await journal.load(true);
+    journal.start();
+    return { ...member, journal, warnings };
+  }
+
+  it.each([
+    ['the same settings', 10, 3, 5000, true],
+    ['a store that has yet to apply a change', 10, 2, 5000, true],
+    ['a store that has applied another change', 10, 4, 0, false],
+    ['a downtime beyond the TTL', 10, 3, 10_000, false],
+    ['the same with a longer TTL', 300, 3, 10_000, false],
+    ['a shorter TTL', 4, 3, 5000, false],
+  ])('after a crash, with %s', async (_, ttlSeconds, revision, downMs, isKnown) => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const before = await start(time, file);
+    await pass(time, 100);
+    const token = before.login('a');
+    await pass(time, 200);
+    await before.journal.halt();
+    file.text += '["ada","cut sho';
+    time.advance(downMs);
+    expect((await start(time, file, ttlSeconds, revision)).knows(token)).toBe(isKnown);
+  });
+
+  it('follows a token in use with few writes, and stays small', async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const { tokens, login, journal } = await start(time, file);
+    const token = login('a');
+    for (let second = 0; second < 9000; second++) {
+      for (let i = 0; i < 10; i++) tokens.holderOf(token, 3);
+      await pass(time, 1000, 1000);
+    }
+    expect(file.writeCount).toBeLessThan(9000 / 2);
+    expect(file.text.length).toBeLessThan(110_000);
+    await journal.halt();
+    expect((await start(time, file)).knows(token)).toBe(true);
+  });
+
+  it('warns once of a full disk, and catches up afterwards', async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    file.isFull = true;
+    const { login, warnings, journal } = await start(time, file, 300);
+    const token = login('a');
+    await pass(time, 20_000);
+    expect([warnings.length, file.writeCount]).toEqual([1, 4]);
+    file.isFull = false;
+    await pass(time, 6000);
+    await journal.halt();
+    expect((await start(time, file, 300)).knows(token)).toBe(true);
+  });
+});
+
+describe('sharing', () => {
+  function pair(time: SteppedTime, isSilent = false) {
+    const members = [open(time), open(time)].map((member, id) => ({
+      ...member,
+      sharing: new TokenSharing({
+        ...member.deps,
+        appliedIndex: () => 10,
+        peerIds: () => [BigInt(1 - id)],
+        ask: (peer, withinMs) =>
+          new Promise((resolve) => {
+            // The answer takes a while to arrive.
+            const text = members[Number(peer)].sharing.answer(withinMs);
+            if (!isSilent) time.after(100, () => resolve(text));
+          }),
+      }),
+    }));
+    for (const { sharing } of members) sharing.start();
+    return members;
+  }
+
+  it('keeps a used token valid on both members, for one TTL after its last use', async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 500);
+    const [token] = [a.login('a'), b.login('a')];
+    for (let i = 0; i < 10; i++) {
+      await pass(time, 3000);
+      a.tokens.holderOf(token, 3);
+    }
+    await pass(time, 9500);
+    expect([a.knows(token), b.knows(token)]).toEqual([true, true]);
+    await pass(time, 600);
+    expect([a.knows(token), b.knows(token)]).toEqual([false, false]);
+  });
+
+  it('takes nothing from a member that has not applied a revocation', async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 500);
+    const token = a.login('a');
+    b.rules.revision++;
+    a.tokens.holderOf(token, 3);
+    await pass(time, 5000);
+    expect(b.knows(token)).toBe(false);
+  });
+
+  it('does not spread a login that a lagging member has applied late', async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 3000);
+    const token = a.login('a');
+    await pass(time, 5000);
+    expect([a.knows(token), b.knows(token)]).toEqual([true, false]);
+  });
+
+  it('after a snapshot, ends the logins that the peer has seen expire, and no later ones', async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 500);
+    const skipped = a.login('skipped', 1);
+    b.tokens.onSnapshot();
+    const tokens = [skipped, b.login('expired', 9), b.login('later', 10)];
+    expect(tokens.map(b.knows)).toEqual([false, false, false]);
+    await pass(time, 200);
+    expect(tokens.map(b.knows)).toEqual([true, false, true]);
+  });
+
+  it('accepts the logins of the log when no peer answers', async () => {
+    const time = new SteppedTime();
+    const [a] = pair(time, true);
+    const token = a.login('a');
+    await pass(time, 2000);
+    expect([a.tokens.isCatchingUp, a.knows(token)]).toEqual([false, true]);
+  });
+});
+
+describe('an open stream', () => {
+  it('keeps its token until a TTL after its end', () => {
+    const time = new SteppedTime();
+    const { tokens, login, knows } = open(time);
+    const [token, stream] = [login('a'), { finished: false }];
+    tokens.keepAlive(token, stream);
+    time.advance(60_000);
+    expect(knows(token)).toBe(true);
+    tokens.sweep();
+    stream.finished = true;
+    time.advance(10_000);
+    expect(knows(token)).toBe(true);
+    time.advance(1);
+    expect(knows(token)).toBe(false);
+  });
+
+  it('does not revive a token that has expired or was revoked', () => {
+    const time = new SteppedTime();
+    const { tokens, login, knows } = open(time);
+    const expired = login('a');
+    time.advance(10_001);
+    const revoked = login('b');
+    for (const token of [expired, revoked]) tokens.keepAlive(token, { finished: false });
+    expect([expired, revoked].map(knows)).toEqual([false, true]);
+    tokens.dropUser('ada');
+    tokens.sweep();
+    expect(knows(revoked)).toBe(false);
+  });
+});
+
+describe('refusals', () => {
+  /** The delays of calls that each follow `gapMs` after the last refusal. */
+  function delays(count: number, gapMs: number, timeoutMs = Infinity): number[] {
+    let nowMs = 0;
+    const refusals = new Refusals(() => nowMs);
+    return Array.from({ length: count }, () => {
+      const delayMs = refusals.delayMsOf('t', nowMs + timeoutMs);
+      nowMs += delayMs;
+      refusals.noteRefused('t');
+      expect(refusals.delayMsOf('other', Infinity)).toBe(0);
+      nowMs += gapMs;
+      return delayMs;
+    });
+  }
+
+  it('slow a loop down to two calls a second, but answer before a deadline', () => {
+    expect(delays(40, 1).at(-1)).toBe(500);
+    expect(Math.max(...delays(40, 1, 200))).toBe(50);
+  });
+
+  it('delay neither a few retries, nor calls at once, nor a client that pauses', () => {
+    expect(new Set([...delays(10, 1), ...delays(1000, 0), ...delays(50, 1000)])).toEqual(
+      new Set([0]),
+    );
+  });
+});
