@@ -84,7 +84,6 @@ const FATES: Readonly<Record<EtcdSetting, Fate>> = {
   'peer-skip-client-san-verification': CARRIED,
   'raft-read-timeout': CARRIED,
   'raft-write-timeout': CARRIED,
-  'redirect-watches-when-cut-off': CARRIED,
   'scrub-interval': CARRIED,
   'watch-progress-notify-interval': CARRIED,
 

@@ -54,7 +54,6 @@ export function configFields(config: ServerConfig): LogFields {
     'pre-vote': config.preVote,
     'fast-failover': config.fastFailover,
     'redirect-when-cut-off': config.redirectWhenCutOff,
-    'redirect-watches-when-cut-off': config.redirectWatchesWhenCutOff,
     'feature-gates': printFeatureGates(config.features),
     'corrupt-check-time-interval': duration(config.corruptCheckTimeMs),
     'compact-check-time-interval': duration(config.compactHashCheckTimeMs),

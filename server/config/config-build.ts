@@ -51,7 +51,6 @@ export function buildConfig(sources: UrlSources, bitnami: BitnamiSettings = {}):
     leaderPriority: values.count('leader-priority'),
     preVote: values.isOn('pre-vote'),
     fastFailover: values.isOn('fast-failover'),
-    redirectWatchesWhenCutOff: values.isOn('redirect-watches-when-cut-off'),
     redirectWhenCutOff: values.isOn('redirect-when-cut-off'),
     clusterVersionMax: readVersion(values.text('cluster-version-max')),
     autoCompaction,

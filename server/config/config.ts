@@ -228,7 +228,6 @@ export interface ServerConfig extends BitnamiSettings, ConfigUrls, ConfigSecurit
   readonly preVote: boolean;
   readonly fastFailover: boolean;
   readonly redirectWhenCutOff: boolean;
-  readonly redirectWatchesWhenCutOff: boolean;
   readonly leaderPriority: number;
   readonly maxLearners: number;
   /** Upper bound for the cluster version. If empty, only the members' versions limit it. */

@@ -283,12 +283,6 @@ const CLUSTERING: readonly FlagRow[] = [
     'Make Go clients try their other endpoints while this member has no contact with a leader.',
   ],
   [
-    'redirect-watches-when-cut-off',
-    'bool',
-    'false',
-    "Let --redirect-when-cut-off end Go clients' watch streams too, so that they resume elsewhere. Risks: a watch ends permanently if its token has expired or its login fails, it may get a response without events, and it is resumed repeatedly if no member has a leader.",
-  ],
-  [
     'leader-priority',
     'int',
     '0',

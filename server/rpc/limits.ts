@@ -115,12 +115,8 @@ export const REDIRECT_BACKOFF_MS = 25;
 /** The wait before a login without a deadline is redirected. A longer one delays a new watch. */
 export const REDIRECT_LOGIN_MS = 1000;
 
-/**
- * The minimum age of a stream before it is redirected, and the extra time for each watcher.
- * clientv3 needs one round trip to create each watcher.
- */
+/** The minimum age of a stream before it is redirected. `KeepAliveOnce` repeats without a pause. */
 export const REDIRECT_STREAM_MS = 300;
-export const REDIRECT_WATCHER_MS = 5;
 
 /** The time that a redirected call may need for its way back, beside its stays on other members. */
 export const RETURN_TRAVEL_MS = 200;
@@ -137,7 +133,7 @@ export const SLOW_RETURN_TTL_FRACTION: number = 1 / 2;
 /** The same, in request timeouts, for a call whose lease is unknown. */
 export const SLOW_RETURN_TIMEOUTS = 3;
 
-/** The most calls or watchers that are redirected in one turn: a few milliseconds of work. */
+/** The most calls that are redirected in one turn: a few milliseconds of work. */
 export const REDIRECTS_PER_TICK = 2000;
 
 /** etcd: v3_server.go traceThreshold. */

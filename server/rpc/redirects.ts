@@ -6,7 +6,6 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, GrpcStatus, OUT_OF_SERVICE } from '../../lib/base/errors.ts';
 import { decodeRangeRequest, decodeTxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
-import type { WatchStream } from '../mvcc/watch/watch-stream.ts';
 import type { LeaderAbsence } from '../node/leader-contact.ts';
 import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';
@@ -15,7 +14,6 @@ import {
   REDIRECT_DEADLINE_FRACTION,
   REDIRECT_LOGIN_MS,
   REDIRECT_STREAM_MS,
-  REDIRECT_WATCHER_MS,
   REDIRECTS_PER_TICK,
   RETURN_TRAVEL_MS,
   SLOW_RETURN_TIMEOUTS,
@@ -87,7 +85,6 @@ interface Waiting {
 export class Redirects {
   readonly #deps: RedirectDeps;
   readonly #waiting: Map<GrpcCall, Waiting> = new Map();
-  readonly #watches: Map<GrpcCall, WatchStream> = new Map();
   /** The leaderless period in which each connection's keep-alive stream was last redirected. */
   readonly #redirectedPeers: WeakMap<GrpcPeer, LeaderAbsence> = new WeakMap();
   /** The leaderless period in which each connection was told that it needs no login. */
@@ -122,18 +119,6 @@ export class Redirects {
     return absence !== undefined && absence === this.#deps.absence();
   }
 
-  /**
-   * Registers a watch stream, with --redirect-watches-when-cut-off only. A stream that requires a
-   * leader is left to the gate, since its client wants to be told.
-   */
-  addWatch(call: GrpcCall, stream: WatchStream): void {
-    if (isClientV3(call) && call.metadata('hasleader') !== 'true') this.#watches.set(call, stream);
-  }
-
-  removeWatch(call: GrpcCall): void {
-    this.#watches.delete(call);
-  }
-
   /** Redirects the calls that are due. Call it at every heartbeat. */
   tick(): void {
     const absence = this.#deps.absence();
@@ -151,7 +136,6 @@ export class Redirects {
       call.isRedirected = call.deadlineMs - nowMs > REDIRECT_BACKOFF_MS;
       call.stop(ending.status, ending.message);
     }
-    this.#redirectWatches(nowMs);
   }
 
   /**
@@ -178,20 +162,6 @@ export class Redirects {
     if (!this.#returns.isFutile(key, call.startedMs, nowMs, rules)) return ending;
     if (isRenewal) return NO_LEADER;
     return this.#deps.isAuthEnabled() ? TIMEOUT : NO_LOGIN;
-  }
-
-  /** Ends the watch streams that are old enough to have created all their watchers. */
-  #redirectWatches(nowMs: number): void {
-    let count = 0;
-    for (const [call, stream] of this.#watches) {
-      const { watcherCount } = stream;
-      if (nowMs - call.startedMs < REDIRECT_STREAM_MS + watcherCount * REDIRECT_WATCHER_MS)
-        continue;
-      if (!stream.prepareResumption()) continue;
-      call.stop(STREAM_ENDING.status, STREAM_ENDING.message);
-      count += 1 + watcherCount;
-      if (count >= REDIRECTS_PER_TICK) return;
-    }
   }
 
   #wrapMethod(method: GrpcMethod): GrpcMethod {

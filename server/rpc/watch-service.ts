@@ -19,7 +19,6 @@ import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch/watch-t
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
 import { WATCH_RESPONSES_UNREAD_MAX, WATCH_STOPPED_MS } from './limits.ts';
-import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
 import type { WatchShare } from './tenants/watch-share.ts';
@@ -36,7 +35,6 @@ export interface WatchServiceDeps {
     request: WatchCreateRequest,
     denial: EtcdError | undefined,
   ) => EtcdError | undefined;
-  readonly redirects?: Redirects | undefined;
   readonly access: CallAccess;
   readonly header: ResponseHeaderWriter;
   /** Counts the hub's pending events. Decremented here on delivery. */
@@ -88,7 +86,6 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
     this.#call = call;
     this.#stream = deps.hub.open(this);
     call.watches = this.#stream;
-    deps.redirects?.addWatch(call, this.#stream);
     call.guarded = this;
     this.#stopProgress = deps.everyProgressInterval(() => this.#stream.progressTick());
   }
@@ -296,7 +293,6 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
     this.#unpin();
     this.#releasePending();
     this.#stopProgress();
-    this.#deps.redirects?.removeWatch(this.#call);
     this.#stream.close();
     this.#share?.update();
   }

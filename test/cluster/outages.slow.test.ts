@@ -87,17 +87,6 @@ it('a member that is cut off keeps old and new watches, and sends them only even
     }
   }));
 
-it('--redirect-watches-when-cut-off ends a watch so that clientv3 resumes it', () =>
-  TestCluster.run(
-    { ...withProxies(), args: ['--redirect-watches-when-cut-off'] },
-    async (cluster) => {
-      const [, follower] = await cluster.leaderFirst();
-      const watch = goCall(follower, 'Watch/Watch', WATCH);
-      await cutOff(cluster, follower);
-      expect(await errorOf(watch)).toBe('etcdserver: this member has no contact with a leader');
-    },
-  ));
-
 it('a put waits for its whole timeout where the other members are down, and counts as failed', () =>
   TestCluster.run({ size: 3 }, async ({ members: [last, ...others] }) => {
     await Promise.all(others.map((member) => member.kill()));

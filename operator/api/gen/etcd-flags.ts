@@ -139,7 +139,6 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['quota-mode', 'text'],
   ['raft-read-timeout', 'duration'],
   ['raft-write-timeout', 'duration'],
-  ['redirect-watches-when-cut-off', 'bool'],
   ['redirect-when-cut-off', 'bool'],
   ['scrub-interval', 'duration'],
   ['self-signed-cert-validity', 'number'],
@@ -326,7 +325,6 @@ export type EtcdSetting =
   | 'quota-mode'
   | 'raft-read-timeout'
   | 'raft-write-timeout'
-  | 'redirect-watches-when-cut-off'
   | 'redirect-when-cut-off'
   | 'retry-interval'
   | 'scrub-interval'

@@ -131,7 +131,6 @@ export function createServices(
     createWatchService({
       ...shared,
       hub: store.watchHub,
-      redirects: config.redirectWatchesWhenCutOff ? redirects : undefined,
       openShare: tenancy.openShare,
       onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
       stats: store.stats,

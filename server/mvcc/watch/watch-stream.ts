@@ -146,13 +146,6 @@ export class WatchStream implements WatcherOwner {
     }
   }
 
-  /** Makes sure that clientv3 can resume the watchers; false while some are behind. */
-  prepareResumption(): boolean {
-    if (this.#host.hasHeldEvents || this.syncedCount < this.#watchers.size) return false;
-    this.reportPositions();
-    return true;
-  }
-
   /**
    * clientv3 resumes after the last event or progress report, which may be compacted, or else at
    * the creation's revision, whose events it has not asked for. Only such watchers get a report.

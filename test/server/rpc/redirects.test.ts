@@ -8,26 +8,19 @@ import { createEntry, createMessage } from '../../../lib/proto/gen/raft.ts';
 import {
   createPutRequest,
   createRangeRequest,
-  createWatchCreateRequest,
-  createWatchRequest,
   decodeAuthenticateResponse,
-  decodeWatchResponse,
   encodeAuthenticateRequest,
   encodeLeaseKeepAliveRequest,
   encodePutRequest,
   encodeRangeRequest,
-  encodeWatchRequest,
 } from '../../../lib/proto/gen/rpc.ts';
-import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { authenticate } from '../../../server/rpc/authenticate.ts';
 import { createGate } from '../../../server/rpc/gate.ts';
 import { createLeaseService } from '../../../server/rpc/lease-service.ts';
 import { Redirects } from '../../../server/rpc/redirects.ts';
 import { StrandedLogins } from '../../../server/rpc/stranded-logins.ts';
-import { createWatchService } from '../../../server/rpc/watch-service.ts';
 import { FakeUnary, openBidi } from '../../support/fake-call.ts';
-import { compact, put } from '../../support/mvcc-harness.ts';
 import { KV, RpcWorld } from '../../support/rpc-harness.ts';
 
 const GO = { 'user-agent': 'grpc-go/1.82.1', 'client-api-version': '3.7' };
@@ -453,61 +446,4 @@ it('ends a keep-alive stream that waits for the token of another member', () => 
   );
   world.time.advance(500);
   expect(calls.map(({ ended }) => ended?.status)).toEqual([GrpcStatus.unavailable, undefined]);
-});
-
-describe('watches with --redirect-watches-when-cut-off', () => {
-  function watch(metadata: Record<string, string>, ...requests: object[]) {
-    const { store, time, header, access } = world;
-    new CatchUpJob(store.watchHub, { clock: time, scheduler: time }, () => undefined);
-    const table = createWatchService({
-      ...{ hub: store.watchHub, stats: store.stats, access, header, redirects },
-      clock: { monotonicMs: () => 0 },
-      ...{ fragmentBytes: 1000, everyProgressInterval: () => () => undefined },
-    });
-    const call = openBidi(table, '/etcdserverpb.Watch/Watch', { metadata });
-    Object.assign(call, { startedMs: time.monotonicMs() });
-    for (const request of requests) {
-      const createRequest = createWatchCreateRequest({ key, ...request });
-      call.receive(encodeWatchRequest(createWatchRequest({ createRequest })));
-    }
-    return call;
-  }
-
-  it('of clientv3 end in a way that it resumes, also when they come back', () => {
-    const calls = [GO, {}, { ...GO, hasleader: 'true' }].map((metadata) => watch(metadata, {}));
-    world.time.advance(2300);
-    expect(calls[0].ended).toBeUndefined();
-    world.time.advance(400);
-    expect(calls.map(({ ended }) => ended?.status)).toEqual([14, undefined, undefined]);
-    expect(calls[0].ended?.message).not.toBe('etcdserver: no leader');
-    put(world.store, 'key', 'history');
-    const again = watch(GO, { startRevision: 1 });
-    world.time.advance(200);
-    expect(again.ended).toBeUndefined();
-    expect(again.sent.flatMap((bytes) => decodeWatchResponse(bytes).events)).toHaveLength(1);
-    world.time.advance(300);
-    expect(again.ended?.status).toBe(GrpcStatus.unavailable);
-  });
-
-  it('get a progress report only if they would resume at a wrong revision', () => {
-    const { store } = world;
-    put(store, 'old', '');
-    const quiet = watch(GO, { key: utf8Bytes('quiet') });
-    const busy = watch(GO, {});
-    for (const name of ['other', 'other', 'key']) put(store, name, '');
-    compact(store, store.revision - 1);
-    const late = watch(
-      GO,
-      { key: utf8Bytes('quiet') },
-      { key: utf8Bytes('k'), rangeEnd: utf8Bytes('l') },
-    );
-    world.time.advance(3000);
-    const reports = [quiet, busy, late].map(({ sent, ended }) => {
-      expect(ended?.status).toBe(GrpcStatus.unavailable);
-      const responses = sent.map((bytes) => decodeWatchResponse(bytes));
-      const empty = responses.filter(({ created, events }) => !created && events.length === 0);
-      return empty.map(({ watchId, header }) => [watchId, header?.revision]);
-    });
-    expect(reports).toEqual([[[0n, store.revision]], [], [[1n, store.revision]]]);
-  });
 });
