@@ -281,7 +281,10 @@ export const PROMPT_WRITE_MS_MAX = 500;
 /** Writes are paced for this long after watchers were last pressed: longer than most turns. */
 export const PACING_MS = 100;
 
-/** The bytes of paced writes in a turn: 3 ms of work, with the events of three API servers. */
+/**
+ * The bytes of paced writes in a turn of all voters together: 3 ms of work, with the events of three
+ * API servers. A socket takes about 1.5 MB in a turn, however long the turn is.
+ */
 export const PACED_TURN_BYTES: number = 256 * 1024;
 
 /** Paced writes that may wait in each queue: seconds of work. Further ones push the first on. */

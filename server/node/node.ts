@@ -102,6 +102,7 @@ export class Node implements Proposer {
       ...deps,
       bytesMax: (options.proposalBytesMax ?? Number.POSITIVE_INFINITY) / 2,
       lag: deps.store.watchHub.lag,
+      voterCount: () => deps.raft.confState().voters.length,
       propose: (proposal, listener) => this.#propose(proposal, listener),
     });
     this.screen = new ProposalScreen({

@@ -24,6 +24,7 @@ export interface PacerDeps {
   readonly lag: WatchLag;
   /** The memory of each queue. Beyond it, writes are proposed at once. */
   readonly bytesMax: number;
+  readonly voterCount: () => number;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   /** Also gets the writes whose calls have ended meanwhile. */
@@ -52,6 +53,8 @@ export class WritePacer {
   #allowance: number = Number.POSITIVE_INFINITY;
   /** When watchers were last found pressed; undefined while writes are not paced. */
   #pressedMs: number | undefined = undefined;
+  /** This member's part of PACED_TURN_BYTES, since it also applies the writes of the others. */
+  #turnBytes: number = PACED_TURN_BYTES;
   #isTurnPlanned = false;
 
   constructor(deps: PacerDeps) {
@@ -71,8 +74,8 @@ export class WritePacer {
     const lane = proposal.data.length < PACED_LARGE_BYTES_MIN ? this.#small : this.#large;
     lane.waiting.push(proposal.identity?.name, [proposal, listener]);
     lane.waitingBytes += proposal.data.length;
-    this.#release(lane);
     this.#planTurn();
+    this.#release(lane);
   }
 
   /** Hands on all waiting writes, for a member that is about to fail its requests. */
@@ -83,6 +86,7 @@ export class WritePacer {
   #planTurn(): void {
     if (this.#isTurnPlanned) return;
     this.#isTurnPlanned = true;
+    this.#turnBytes = PACED_TURN_BYTES / Math.max(1, this.#deps.voterCount());
     this.#deps.scheduler.soon(this.#onTurn);
   }
 
@@ -117,7 +121,7 @@ export class WritePacer {
 
   #hasRoom({ countMin, count, sizeBytes, waiting, waitingBytes }: Lane): boolean {
     if (waiting.size > PACED_WRITES_MAX || waitingBytes > this.#deps.bytesMax) return true;
-    return count < Math.max(countMin, this.#allowance) && sizeBytes < PACED_TURN_BYTES;
+    return count < Math.max(countMin, this.#allowance) && sizeBytes < this.#turnBytes;
   }
 
   #releaseNext(lane: Lane): boolean {

@@ -132,10 +132,11 @@ describe('on a whole node', () => {
 });
 
 describe('the writes of a turn', () => {
-  function createPacer(bytesMax = Infinity) {
+  function createPacer(bytesMax = Infinity, voters = 1) {
     const [time, lag, proposed] = [new SteppedTime(), new WatchLag(), []];
     const propose = (proposal) => proposed.push(proposal);
-    const pacer = new WritePacer({ lag, bytesMax, clock: time, scheduler: time, propose });
+    const deps = { lag, bytesMax, clock: time, scheduler: time, propose };
+    const pacer = new WritePacer({ ...deps, voterCount: () => voters });
     lag.noteFullStream();
     const submit = (count, length, name = undefined, caller = undefined) => {
       for (let i = 0; i < count; i++)
@@ -172,6 +173,15 @@ describe('the writes of a turn', () => {
     const counts = Array.from({ length: 20 }, () => turn(lag.notePostponed));
     expect(counts[1]).toBeCloseTo(counts[0] / 2, -0.5);
     expect(counts.at(-1)).toBe(least);
+  });
+
+  it.each([
+    [2, LARGE_BYTES, TURN_WRITES / 2],
+    [7, PACED_TURN_BYTES, 1],
+  ])('are divided among %i voters', (voters, length, count) => {
+    const { proposed, submit, turn } = createPacer(Infinity, voters);
+    submit(1000, length);
+    expect([proposed.length, turn(), turn()]).toEqual([count, count, count]);
   });
 
   it('go to users in rotation, each in order', () => {
