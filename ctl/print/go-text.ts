@@ -1,12 +1,8 @@
 // Formats values as Go does: quoted strings, hexadecimal IDs and human-readable sizes.
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 
 /** Go prints letters, marks, numbers, punctuation, symbols and the plain space as they are. */
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]|["\\]/gu;
-
-/** In Latin-1: bytes with the shape of a UTF-8 character, or one that is not plain ASCII. */
-const SPECIAL_BYTES =
-  /[\xc0-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf7][\x80-\xbf]{3}|[^ !#-[\]-~]/g;
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\x07': '\\a',
@@ -20,12 +16,42 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
+/** The longest form of a byte is \xNN. */
+const FORM_BYTES_MAX = 4;
+
+/** The form of each byte that is not part of a longer character. */
+const BYTE_FORMS: readonly Uint8Array[] = Array.from({ length: 256 }, (_, byte) =>
+  Buffer.from(byte < 0x80 ? escapedText(String.fromCharCode(byte)) : `\\x${hex(byte, 2)}`),
+);
+
 /** Go's %q. Bytes that are not UTF-8 are written as \xNN. */
 export function quoted(text: string | Uint8Array): string {
-  if (typeof text === 'string') return `"${text.replace(UNPRINTABLE, escaped)}"`;
+  if (typeof text === 'string') return `"${escapedText(text)}"`;
   const bytes = Buffer.from(text.buffer, text.byteOffset, text.length);
-  if (isUtf8(bytes)) return quoted(bytes.toString());
-  return `"${bytes.toString('latin1').replace(SPECIAL_BYTES, escapedBytes)}"`;
+  if (!isAscii(bytes) && isUtf8(bytes)) return quoted(bytes.toString());
+  const out = Buffer.allocUnsafe(FORM_BYTES_MAX * bytes.length);
+  let end = 0;
+  for (let at = 0, size = 0; at < bytes.length; at += size) {
+    size = characterSize(bytes, at);
+    if (size > 1) end += out.write(escapedText(bytes.toString('utf8', at, at + size)), end);
+    else {
+      const form = BYTE_FORMS[bytes[at] as number] as Uint8Array;
+      for (let i = 0; i < form.length; i++) out[end++] = form[i] as number;
+    }
+  }
+  return `"${out.toString('utf8', 0, end)}"`;
+}
+
+function escapedText(text: string): string {
+  return text.replace(UNPRINTABLE, escaped);
+}
+
+/** 1 for a byte that begins no valid character. */
+function characterSize(bytes: Uint8Array, at: number): number {
+  const lead = bytes[at] as number;
+  if (lead < 0xc2 || ((bytes[at + 1] ?? 0) & 0xc0) !== 0x80) return 1;
+  const size = Math.clz32(~(lead << 24));
+  return size === 2 || isUtf8(bytes.subarray(at, at + size)) ? size : 1;
 }
 
 function escaped(char: string): string {
@@ -34,13 +60,6 @@ function escaped(char: string): string {
   const code = char.codePointAt(0) ?? 0;
   if (code < 0x20 || code === 0x7f) return `\\x${hex(code, 2)}`;
   return code > 0xffff ? `\\U${hex(code, 8)}` : `\\u${hex(code, 4)}`;
-}
-
-function escapedBytes(latin1: string): string {
-  if (latin1.length === 1) return ESCAPES[latin1] ?? `\\x${hex(latin1.charCodeAt(0), 2)}`;
-  const bytes = Buffer.from(latin1, 'latin1');
-  if (isUtf8(bytes)) return bytes.toString().replace(UNPRINTABLE, escaped);
-  return [...latin1].map(escapedBytes).join('');
 }
 
 /** Go's %x of a uint64. */

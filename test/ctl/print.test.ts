@@ -11,6 +11,10 @@ describe('texts', () => {
     expect(quoted('äλ🙂')).toBe('"äλ🙂"');
     expect(quoted('\u200b\u00a0')).toBe('"\\u200b\\u00a0"');
     expect(quoted(new Uint8Array([0xff, 0x61, 0xc3, 0xa4, 0xc3]))).toBe('"\\xffaä\\xc3"');
+    // Control characters of one and two bytes, and characters that are cut off or out of range.
+    expect(quoted(Buffer.from('00c285fff4908080e282', 'hex'))).toBe(
+      '"\\x00\\u0085\\xff\\xf4\\x90\\x80\\x80\\xe2\\x82"',
+    );
     // An overlong form, a surrogate, a byte order mark, and ASCII that needs escapes.
     expect(quoted(Buffer.from('c080eda080efbbbff09f9982225c0a7f5b5d', 'hex'))).toBe(
       '"\\xc0\\x80\\xed\\xa0\\x80\\ufeff🙂\\"\\\\\\n\\x7f[]"',
