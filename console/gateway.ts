@@ -32,7 +32,10 @@ interface Txn {
 
 interface WireTxn {
   readonly succeeded?: true;
-  readonly responses?: readonly { readonly response_range?: WireRange }[];
+  readonly responses?: readonly {
+    readonly response_range?: WireRange;
+    readonly response_delete_range?: { readonly deleted?: string };
+  }[];
 }
 
 interface WatchLine {
@@ -67,30 +70,46 @@ export async function readKey(
 }
 
 /** Rejects if the key has changed since `seen`, which is null for a new key. Keeps its lease. */
-export function putKey(key: Binary, value: Binary, seen: KeyValue | null): Promise<void> {
-  return writeGuarded(guardedPut(key, value, seen), seen === null ? t.keyExists : t.conflict);
+export function putKey(
+  key: Binary,
+  value: Binary,
+  seen: KeyValue | null,
+  signal: AbortSignal,
+): Promise<void> {
+  return writeGuarded(
+    guardedPut(key, value, seen),
+    seen === null ? t.keyExists : t.conflict,
+    signal,
+  );
 }
 
-/** Creates a key with a lease of its own. */
+/** Creates a key with a lease of its own. After any failure, the lease is revoked. */
 export async function putExpiringKey(
   key: Binary,
   value: Binary,
   ttlSeconds: number,
+  signal: AbortSignal,
 ): Promise<void> {
+  // Without the signal, since only the answer names the lease to revoke.
   const { ID } = await postJson<{ ID: string }>(
     'v3/lease/grant',
     { TTL: ttlSeconds },
     { mode: 'write' },
   );
-  if ((await transact(guardedPut(key, value, null, ID))).succeeded) return;
-  await revokeLease(ID);
-  throw new Error(t.keyExists);
+  try {
+    await writeGuarded(guardedPut(key, value, null, ID), t.keyExists, signal);
+  } catch (error) {
+    // If this fails too, the lease expires by itself, and the first error says more.
+    await revokeLease(ID).catch(() => undefined);
+    throw error;
+  }
 }
 
-export function deleteKey({ key, modRevision }: KeyValue): Promise<void> {
+export function deleteKey({ key, modRevision }: KeyValue, signal: AbortSignal): Promise<void> {
   return writeGuarded(
     guarded(key, modRevision, { request_delete_range: { key: btoa(key) } }),
     t.conflict,
+    signal,
   );
 }
 
@@ -104,12 +123,12 @@ function guarded(key: Binary, modRevision: number, op: object): Txn {
   return { compare: [compare], success: [op] };
 }
 
-export function transact(txn: Partial<Txn>): Promise<WireTxn> {
-  return postJson('v3/kv/txn', txn, { mode: 'write' });
+export function transact(txn: Partial<Txn>, signal: AbortSignal): Promise<WireTxn> {
+  return postJson('v3/kv/txn', txn, { mode: 'write', signal });
 }
 
-async function writeGuarded(txn: Txn, conflict: string): Promise<void> {
-  if (!(await transact(txn)).succeeded) throw new Error(conflict);
+async function writeGuarded(txn: Txn, conflict: string, signal: AbortSignal): Promise<void> {
+  if (!(await transact(txn, signal)).succeeded) throw new Error(conflict);
 }
 
 export async function revokeLease(id: string): Promise<void> {

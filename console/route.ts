@@ -1,6 +1,7 @@
 // Keeps the current view in the URL, as #view?name=value, so that links and the Back button work.
 import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
+import { parseKey, showKey } from './binary.ts';
 
 export type Params = Readonly<
   Partial<
@@ -19,9 +20,18 @@ export interface ViewProps {
   readonly mayEdit: boolean;
 }
 
+/** These hold bytes, which a link spells as the page shows them. */
+const BINARY_PARAMS: readonly string[] = ['prefix', 'separator', 'key', 'text'];
+
+function converted(entries: [string, string][], convert: (value: string) => string): Params {
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, BINARY_PARAMS.includes(name) ? convert(value) : value]),
+  );
+}
+
 function currentRoute(): { view: string; params: Params } {
-  const [view = '', query] = location.hash.slice(1).split('?');
-  return { view, params: Object.fromEntries(new URLSearchParams(query)) };
+  const [view = '', ...query] = location.hash.slice(1).split('?');
+  return { view, params: converted([...new URLSearchParams(query.join('?'))], parseKey) };
 }
 
 export function useRoute() {
@@ -36,7 +46,7 @@ export function useRoute() {
 }
 
 export function linkTo(view: string, params: Params): string {
-  return `#${view}?${new URLSearchParams(params)}`;
+  return `#${view}?${new URLSearchParams(converted(Object.entries(params), showKey))}`;
 }
 
 /** Stays in the view, and keeps its other parameters. */

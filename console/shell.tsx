@@ -78,7 +78,9 @@ export function Shell({ session, error, oldSinceMs, children }: Props) {
           <span class={mayEdit ? 'badge bad' : 'badge info'}>
             {mayEdit ? t.readWrite : t.readOnly}
           </span>
-          {session.write.length > 0 && (
+          {session.write.length === 0 ? (
+            <small>{t.mayOnlyRead}</small>
+          ) : (
             <label>
               <input type="checkbox" checked={mayEdit} onChange={() => setMayEdit(!mayEdit)} />{' '}
               {t.allowEditing}

@@ -44,8 +44,10 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
   const reader = useRef<() => Draft>(null);
   const key = opened?.key ?? parseKey(typedName);
   const { onSubmit, error } = useSubmit(async () => setDraft(reader.current?.()));
-  const save = async (value: Binary): Promise<void> => {
-    await (ttl === '' ? putKey(key, value, seen) : putExpiringKey(key, value, Number(ttl)));
+  const save = async (value: Binary, signal: AbortSignal): Promise<void> => {
+    await (ttl === ''
+      ? putKey(key, value, seen, signal)
+      : putExpiringKey(key, value, Number(ttl), signal));
     setParams({ key });
     close();
   };
@@ -83,7 +85,7 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
         <Confirm
           verb={draft.warning ? t.saveAnyway : t.save}
           question={t.askSave(showKey(key))}
-          act={() => save(draft.value)}
+          act={(_, closed) => save(draft.value, closed)}
           onClose={() => setDraft(undefined)}
         >
           <Problem error={draft.warning} />

@@ -98,7 +98,7 @@ function Revision({
         <Confirm
           verb={t.restore}
           question={t.askRestore(showKey(name), after.modRevision)}
-          act={() => putKey(name, after.value, replaced)}
+          act={(_, closed) => putKey(name, after.value, replaced, closed)}
           onClose={() => setReplaced(undefined)}
         >
           <ValueDiff before={replaced?.value} after={after.value} />

@@ -50,6 +50,7 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
             {t.history}
           </button>
         )}
+        {mayEdit && !isWritable && <small>{t.mayOnlyReadKey}</small>}
         {data && isWritable && !isEditing && (
           <>
             <button type="button" onClick={() => setEdited(data)}>
@@ -79,7 +80,7 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
         <Confirm
           verb={t.delete}
           question={t.askDelete(showKey(name))}
-          act={() => deleteKey(deleted)}
+          act={(_, closed) => deleteKey(deleted, closed)}
           onClose={finish}
         />
       )}

@@ -1,7 +1,8 @@
 // The confirmation dialog before a change. The native dialog element traps and restores focus.
 
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { POLL_MS } from '../limits.ts';
 import { t } from '../texts/language.ts';
 import { useSubmit } from '../use-query.ts';
 import { Problem } from './display.tsx';
@@ -9,8 +10,8 @@ import { Problem } from './display.tsx';
 interface Props {
   readonly verb: string;
   readonly question: string;
-  /** Undefined while there is nothing to confirm. */
-  readonly act: ((form: FormData) => Promise<void>) | undefined;
+  /** Undefined while there is nothing to confirm. The signal tells that the dialog has closed. */
+  readonly act: ((form: FormData, closed: AbortSignal) => Promise<void>) | undefined;
   readonly children?: ComponentChildren;
   readonly onClose: () => void;
 }
@@ -18,17 +19,20 @@ interface Props {
 export function Confirm({ verb, question, act, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const form = useRef<HTMLFormElement>(null);
+  const [closed] = useState(() => new AbortController());
   const close = (): void => dialog.current?.close();
   const { onSubmit, isBusy, error } = useSubmit(async () =>
-    act?.(new FormData(form.current ?? undefined)).then(close),
+    act?.(new FormData(form.current ?? undefined), closed.signal).then(close),
   );
   useLayoutEffect(() => dialog.current?.showModal(), []);
   return (
     <dialog
       ref={dialog}
       aria-label={question}
-      onClose={onClose}
-      onCancel={(event) => isBusy && event.preventDefault()}
+      onClose={() => {
+        closed.abort();
+        onClose();
+      }}
     >
       <form ref={form} class="card" onSubmit={onSubmit}>
         <p>{question}</p>
@@ -38,8 +42,9 @@ export function Confirm({ verb, question, act, onClose, children }: Props) {
           </div>
         )}
         <Problem error={error} isOfAction />
+        {isBusy && <StillWaiting />}
         <div class="bar">
-          <button type="button" disabled={isBusy} onClick={close}>
+          <button type="button" onClick={close}>
             {t.cancel}
           </button>
           <button type="submit" disabled={isBusy || act === undefined}>
@@ -49,4 +54,13 @@ export function Confirm({ verb, question, act, onClose, children }: Props) {
       </form>
     </dialog>
   );
+}
+
+function StillWaiting() {
+  const [isLate, setLate] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setLate(true), POLL_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  return isLate ? <p role="status">{t.stillWaiting}</p> : null;
 }

@@ -15,7 +15,7 @@ import {
 import { OPERATION_BYTES, TRANSFER_BATCH_KEYS } from '../limits.ts';
 import { postJson } from '../requests.ts';
 import { t } from '../texts/language.ts';
-import { checkTransferSize, type Pair } from './export-file.ts';
+import { checkTransferSize, type ExportFile, type Pair } from './export-file.ts';
 
 export interface Counted {
   readonly intervals: readonly Interval[];
@@ -89,19 +89,37 @@ export function deletable({ read, write }: Session, prefix: Binary): readonly In
     .filter(({ begin, end }) => begin < end);
 }
 
-/** In one transaction, which fails if a key was created after the count. */
-export async function deleteCounted({ intervals, revision }: Counted): Promise<void> {
+/** Returns how many it deleted. Deletes none if a key was created after the count. */
+export async function deleteCounted(
+  { intervals, revision }: Counted,
+  signal: AbortSignal,
+): Promise<number> {
   const ranges = intervals.map(rangeOf);
-  const { succeeded } = await transact({
-    compare: ranges.map((range) => ({
-      ...range,
-      target: 'CREATE',
-      result: 'LESS',
-      create_revision: revision + 1,
-    })),
-    success: ranges.map((range) => ({ request_delete_range: range })),
-  });
+  const { succeeded, responses = [] } = await transact(
+    {
+      compare: ranges.map((range) => ({
+        ...range,
+        target: 'CREATE',
+        result: 'LESS',
+        create_revision: revision + 1,
+      })),
+      success: ranges.map((range) => ({ request_delete_range: range })),
+    },
+    signal,
+  );
   if (!succeeded) throw new Error(t.createdMeanwhile);
+  return responses.reduce((sum, one) => sum + Number(one.response_delete_range?.deleted ?? 0), 0);
+}
+
+/** Replaces the file's prefix. A slash at the joint is not doubled, unless two keys would merge. */
+export function movedTo(target: Binary, { prefix, pairs }: ExportFile): readonly Pair[] {
+  const moved = (old: (key: Binary) => Binary): Pair[] =>
+    pairs.map(({ key, value }) => ({ key: target + key.slice(old(key).length), value }));
+  if (target.endsWith('/') && !prefix.endsWith('/')) {
+    const joined = moved((key) => (key.startsWith(`${prefix}/`) ? `${prefix}/` : prefix));
+    if (new Set(joined.map(({ key }) => key)).size === pairs.length) return joined;
+  }
+  return moved(() => prefix);
 }
 
 /** Compares with the stored keys. Throws for the first key that could not be written. */
@@ -114,15 +132,16 @@ export async function planImport(
     const { key } = pair;
     if (!contains(session.read, key) || !contains(session.write, key))
       throw new Error(t.notPermitted(showKey(key)));
-    if (requestBytes(pair) > session.requestBytesMax) throw new Error(t.tooLarge(showKey(key)));
+    // Close to the limit, only the member knows whether the request fits.
+    if (requestBytes(pair) - OPERATION_BYTES > session.requestBytesMax)
+      throw new Error(t.tooLarge(showKey(key)));
   }
   const rows: ImportRow[] = [];
   for (const batch of batchesOf(pairs, session)) {
-    signal.throwIfAborted();
     const success = batch.map(({ key }) => ({
       request_range: { key: btoa(key), serializable: true },
     }));
-    const { responses = [] } = await transact({ success });
+    const { responses = [] } = await transact({ success }, signal);
     for (const [i, pair] of batch.entries()) {
       const seen = responses[i]?.response_range?.kvs?.map(keyValueOf)[0] ?? null;
       const kind = seen?.value === pair.value ? 'unchanged' : 'modified';
@@ -133,23 +152,31 @@ export async function planImport(
 }
 
 /** Stops at the first batch with a key that changed after the plan, and says how far it got. */
-export async function runImport(rows: readonly ImportRow[], session: Session): Promise<void> {
+export async function runImport(
+  rows: readonly ImportRow[],
+  session: Session,
+  signal: AbortSignal,
+): Promise<void> {
   let written = 0;
   try {
     for (const batch of batchesOf(rows, session)) {
       const puts = batch.map(({ key, value, seen }) => guardedPut(key, value, seen));
-      const { succeeded } = await transact({
-        compare: puts.flatMap(({ compare }) => compare),
-        success: puts.flatMap(({ success }) => success),
-      });
+      const { succeeded } = await transact(
+        {
+          compare: puts.flatMap(({ compare }) => compare),
+          success: puts.flatMap(({ success }) => success),
+        },
+        signal,
+      );
       if (!succeeded) throw new Error(t.changedSincePreview);
       written += batch.length;
     }
   } catch (cause) {
-    throw new Error(
-      t.importStopped(showNumber(written), showNumber(rows.length), messageOf(cause)),
-      { cause },
-    );
+    const [done, all] = [showNumber(written), showNumber(rows.length)];
+    if (signal.aborted) throw new Error(t.importCanceled(done, all), { cause });
+    const isTooLarge = messageOf(cause) === 'etcdserver: request is too large';
+    const reason = isTooLarge ? t.tooLarge(showKey(rows[written]?.key ?? '')) : messageOf(cause);
+    throw new Error(t.importStopped(done, all, reason.replace(/[.。]$/, '')), { cause });
   }
 }
 
@@ -161,7 +188,8 @@ function* batchesOf<Item extends Pair>(
   let batch: Item[] = [];
   let bytes = 0;
   for (const item of items) {
-    if (batch.length >= keysMax || bytes + requestBytes(item) > session.requestBytesMax) {
+    const isFull = batch.length >= keysMax || bytes + requestBytes(item) > session.requestBytesMax;
+    if (isFull && batch.length > 0) {
       yield batch;
       [batch, bytes] = [[], 0];
     }

@@ -1,6 +1,7 @@
 // The dialogs that export, import and delete a prefix. Each shows first what it will do.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { Binary, Session } from '../../server/console/api.ts';
 import { withPrefix } from '../../server/console/intervals.ts';
 import { parseKey, showKey } from '../binary.ts';
@@ -18,6 +19,7 @@ import {
   deletable,
   deleteCounted,
   type ImportRow,
+  movedTo,
   planImport,
   readKeys,
   runImport,
@@ -31,7 +33,11 @@ interface Props {
   readonly session: Session;
 }
 
-type DialogProps = Props & { readonly onClose: () => void };
+type DialogProps = Props & {
+  readonly onClose: () => void;
+  /** Says what was done. The text outlasts the dialog. */
+  readonly onOutcome: (text: string) => void;
+};
 
 const DIALOGS = { export: Export, import: Import, deletePrefix: DeletePrefix };
 
@@ -40,6 +46,7 @@ export function PrefixActions({
   ...props
 }: Props & { isWritable: boolean }): JSX.Element {
   const [open, setOpen] = useState<keyof typeof DIALOGS>();
+  const [outcome, setOutcome] = useState('');
   const names: (keyof typeof DIALOGS)[] = isWritable
     ? ['export', 'import', 'deletePrefix']
     : ['export'];
@@ -51,12 +58,23 @@ export function PrefixActions({
           key={name}
           type="button"
           class={name === 'deletePrefix' ? 'bad' : ''}
-          onClick={() => setOpen(name)}
+          onClick={() => {
+            setOutcome('');
+            setOpen(name);
+          }}
         >
           {t[name]}
         </button>
       ))}
-      {Dialog && <Dialog key={props.prefix} {...props} onClose={() => setOpen(undefined)} />}
+      {Dialog && (
+        <Dialog
+          key={props.prefix}
+          {...props}
+          onClose={() => setOpen(undefined)}
+          onOutcome={setOutcome}
+        />
+      )}
+      {outcome !== '' && !Dialog && <small role="status">{outcome}</small>}
     </>
   );
 }
@@ -87,14 +105,19 @@ function Export({ revision, session, onClose, ...props }: DialogProps): JSX.Elem
   );
 }
 
-function DeletePrefix({ session, onClose, ...props }: DialogProps): JSX.Element {
+function DeletePrefix({ session, onClose, onOutcome, ...props }: DialogProps): JSX.Element {
   const [typed, setTyped] = useState(showKey(props.prefix));
   const prefix = parseKey(typed);
   const query = useQuery(prefix, (signal) =>
     countKeys(prefix === '' ? [] : deletable(session, prefix), 0, signal),
   );
   const data = settled(query);
-  const act = data?.count ? () => deleteCounted(data).finally(query.reload) : undefined;
+  const act = data?.count
+    ? async (_: FormData, closed: AbortSignal) => {
+        const count = await deleteCounted(data, closed).finally(query.reload);
+        onOutcome(t.prefixDeleted(showNumber(count), showKey(prefix)));
+      }
+    : undefined;
   return (
     <Confirm verb={t.delete} question={t.askDeletePrefix} act={act} onClose={onClose}>
       <PrefixField label={t.prefix} value={typed} onInput={setTyped} />
@@ -110,27 +133,31 @@ function DeletePrefix({ session, onClose, ...props }: DialogProps): JSX.Element 
   );
 }
 
-function Import({ session, onClose }: DialogProps): JSX.Element {
+function Import({ session, onClose, onOutcome }: DialogProps): JSX.Element {
   const [chosen, setChosen] = useState<{ file?: File | undefined; round: number }>({ round: 0 });
   const [typed, setTyped] = useState<string>();
   const reading = useQuery(chosen.round, async () => chosen.file && readExport(chosen.file));
   const file = settled(reading);
   const target = typed ?? showKey(file?.prefix ?? '');
-  const plan = useQuery([file && chosen.round, target], async (signal) => {
-    const prefix = parseKey(target);
-    const moved = file?.pairs.map(({ key, value }) => ({
-      key: prefix + key.slice(file.prefix.length),
-      value,
-    }));
-    return moved && planImport(moved, session, signal);
-  });
+  const plan = useQuery(
+    [file && chosen.round, target],
+    async (signal) => file && planImport(movedTo(parseKey(target), file), session, signal),
+  );
   const rows = settled(plan);
   const [modified = [], created = [], unchanged = []] = ['modified', 'created', 'unchanged'].map(
     (kind) => rows?.filter((row) => row.kind === kind),
   );
   const changes = [...modified, ...created];
-  const act =
-    changes.length > 0 ? () => runImport(changes, session).finally(plan.reload) : undefined;
+  const write = async (_: FormData, closed: AbortSignal): Promise<void> => {
+    try {
+      await runImport(changes, session, closed).finally(plan.reload);
+      onOutcome(t.imported(created.length, modified.length, unchanged.length));
+    } catch (error) {
+      if (closed.aborted) onOutcome(messageOf(error));
+      throw error;
+    }
+  };
+  const act = changes.length > 0 ? write : undefined;
   return (
     <Confirm verb={t.import} question={t.askImport} act={act} onClose={onClose}>
       <Field label={t.file}>

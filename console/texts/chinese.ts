@@ -20,6 +20,10 @@ export const CHINESE: typeof ENGLISH = {
   readOnly: '只读',
   readWrite: '读写',
   allowEditing: '允许编辑',
+  mayOnlyRead: '你的角色没有写入权限。',
+  mayOnlyReadKey: '你的角色没有写入此键的权限。',
+  needsRoot: '修改用户和角色需要 root 角色。',
+  stillWaiting: '该成员尚未响应。取消后，已发送的更改仍可能生效。',
   disconnected: '无法连接到该成员。',
 
   // Several views
@@ -150,13 +154,17 @@ export const CHINESE: typeof ENGLISH = {
   targetPrefix: '导入到前缀',
   importSummary: (created, modified, unchanged) =>
     `将创建 ${created} 个，覆盖 ${modified} 个，${unchanged} 个不变。`,
+  imported: (created, modified, unchanged) =>
+    `已导入。新建：${created}。覆盖：${modified}。未变：${unchanged}。`,
+  importCanceled: (done, all) => `导入已取消，${all} 个键中至少已写入 ${done} 个。`,
   notAnExport: '该文件不是导出文件：需要名为 "keys" 或 "kvs" 的列表。',
   noValues:
     '该文件不含任何值，可能是 --keys-only 的输出。请去掉该参数后重新获取。如果所有值确实为空，请在任意一项中添加 "value": ""。',
   badEntry: (index) => `第 ${index} 项需要位于文件前缀下的键，以及字符串值或有效的 base64。`,
   repeatedKey: (key) => `文件中的键 ${key} 重复。`,
   notPermitted: (key) => `你需要 ${key} 的读写权限。`,
-  tooLarge: (key) => `${key} 的值超过了 --max-request-bytes。`,
+  tooLarge: (key) =>
+    `${key} 的值连同其修订版本检查超过了 --max-request-bytes。请提高该限制，或改用 etcdctl put。`,
   changedSincePreview: '有键在预览后被修改',
   importStopped: (done, all, reason) =>
     `已在写入 ${all} 个键中的 ${done} 个后停止：${reason}。预览显示剩余部分。`,
@@ -164,6 +172,7 @@ export const CHINESE: typeof ENGLISH = {
   askDeletePrefix: '删除此前缀下你可读写的所有键？',
   enterPrefix: '请输入前缀。',
   deleteSummary: (count, prefix) => `将删除 ${prefix} 下的 ${count} 个键`,
+  prefixDeleted: (count, prefix) => `已删除 ${prefix} 下的键：${count}`,
   createdMeanwhile: '未删除：期间有新键被创建。请核对新的数量。',
 
   // Times and latency
@@ -314,10 +323,9 @@ export const CHINESE: typeof ENGLISH = {
   quotaNearlyFull: '配额即将用尽',
   quotaStep: '删除该前缀下的键，或请管理员在控制台中或使用 `etcdctl quota set` 提高配额。',
   hotKeys: '热点键',
-  hotKeysNote: '本成员收到的请求',
+  hotKeysNote: (seconds) => `本成员 ${seconds} 秒内的负载；* 表示整体繁忙的前缀`,
   noRequests: '当前没有请求。',
-  readRate: '每秒读取',
-  writeRate: '每秒写入',
+  byPort: '分别显示每个连接',
   share: '占比',
   historySizes: '按前缀统计历史版本',
   historySizesNote: '历史版本在压缩之前一直占用空间',
@@ -336,6 +344,7 @@ export const CHINESE: typeof ENGLISH = {
   sizesNote: (size) => `键和值共 ${size}，不含历史版本`,
 
   // Metrics
+  readRate: '每秒读取',
   putRate: '每秒 Put',
   watchers: '监听器',
   cpu: 'CPU',

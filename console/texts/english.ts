@@ -19,6 +19,11 @@ export const ENGLISH = {
   readOnly: 'Read-only',
   readWrite: 'Read-write',
   allowEditing: 'Allow editing',
+  mayOnlyRead: 'Your roles have no permission to write.',
+  mayOnlyReadKey: 'Your roles have no permission to write this key.',
+  needsRoot: 'Changing users and roles needs the root role.',
+  stillWaiting:
+    'The member has not answered yet. If you cancel, it may still apply what was already sent.',
   disconnected: 'The member cannot be reached.',
 
   // Several views
@@ -165,6 +170,10 @@ export const ENGLISH = {
   targetPrefix: 'Import under the prefix',
   importSummary: (created: number, modified: number, unchanged: number) =>
     `To create: ${created}. To overwrite: ${modified}. Unchanged: ${unchanged}.`,
+  imported: (created: number, modified: number, unchanged: number) =>
+    `Imported. Created: ${created}. Overwritten: ${modified}. Unchanged: ${unchanged}.`,
+  importCanceled: (done: string, all: string) =>
+    `The import was canceled after at least ${done} of ${all} keys.`,
   notAnExport: 'The file is not an export: it needs a list named "keys" or "kvs".',
   noValues:
     'The file has no values, like the output of --keys-only. Get the keys without that flag. If all values really are empty, add "value": "" to one entry.',
@@ -172,7 +181,8 @@ export const ENGLISH = {
     `Entry ${index} needs a key under the prefix of the file, and a string value or valid base64.`,
   repeatedKey: (key: string) => `The file has the key ${key} twice.`,
   notPermitted: (key: string) => `You need permission to read and write ${key}.`,
-  tooLarge: (key: string) => `The value of ${key} exceeds --max-request-bytes.`,
+  tooLarge: (key: string) =>
+    `The value of ${key} and the check of its revision exceed --max-request-bytes. Raise that limit, or try etcdctl put.`,
   changedSincePreview: 'a key changed after the preview',
   importStopped: (done: string, all: string, reason: string) =>
     `Stopped after ${done} of ${all} keys: ${reason}. The preview shows what remains.`,
@@ -180,6 +190,7 @@ export const ENGLISH = {
   askDeletePrefix: 'Delete all keys with this prefix that you may read and write?',
   enterPrefix: 'Enter a prefix.',
   deleteSummary: (count: string, prefix: string) => `Keys to delete under ${prefix}: ${count}`,
+  prefixDeleted: (count: string, prefix: string) => `Keys deleted under ${prefix}: ${count}`,
   createdMeanwhile: 'Nothing was deleted: keys were created meanwhile. Check the new count.',
 
   // Times and latency
@@ -333,10 +344,10 @@ export const ENGLISH = {
   quotaStep:
     'Delete keys of the prefix, or have an administrator raise the quota in the Top view or with `etcdctl quota set`.',
   hotKeys: 'Hot keys',
-  hotKeysNote: 'Requests that this member receives',
+  hotKeysNote: (seconds: number) =>
+    `The load on this member in ${seconds} seconds; * marks a prefix that is busy as a whole`,
   noRequests: 'No requests at the moment.',
-  readRate: 'Reads/s',
-  writeRate: 'Writes/s',
+  byPort: 'Each connection by itself',
   share: 'Share',
   historySizes: 'History by prefix',
   historySizesNote: 'Old revisions take space until they are compacted',
@@ -356,6 +367,7 @@ export const ENGLISH = {
   sizesNote: (size: string) => `${size} of keys and values, without history`,
 
   // Metrics
+  readRate: 'Reads/s',
   putRate: 'Puts/s',
   watchers: 'Watchers',
   cpu: 'CPU',

@@ -33,6 +33,7 @@ export function Access({ params, session, mayEdit: isSwitchedOn }: ViewProps) {
   return (
     <>
       {session.user === '' && <p class="problem info">{t.authDisabled}</p>}
+      {isSwitchedOn && !mayEdit && <p class="problem info">{t.needsRoot}</p>}
       <Problem error={error} />
       <div class="split">
         <div class="card">

@@ -42,37 +42,44 @@ export function Top({ session, mayEdit, params: { prefix = '', separator = '/' }
       >
         <Clients />
       </OnRequest>
-      <HotKeys key={prefix} prefix={prefix} />
+      <HotKeys key={prefix} prefix={prefix} separator={separator} />
       <TenantCards mayEdit={mayEdit && session.isAdmin} />
     </>
   );
 }
 
-function HotKeys({ prefix }: { prefix: Binary }) {
+function HotKeys({ prefix, separator }: Level) {
   const query = { prefix, durationMs: HOT_COUNT_MS, limit: TOP_ROWS_MAX };
   const { data, error } = useApi('hot-keys', query, POLL_MS);
-  const rate = (count: number): string => showNumber((count * 1000) / HOT_COUNT_MS);
   return (
     <section class="card" aria-label={t.hotKeys}>
       <div class="bar">
         <h2 class="grow">{t.hotKeys}</h2>
-        <small>{t.hotKeysNote}</small>
+        <small>{t.hotKeysNote(HOT_COUNT_MS / 1000)}</small>
       </div>
       <Problem error={error} />
       <Table
-        head={[t.key, t.readRate, t.writeRate, t.share]}
+        head={[t.key, t.requests, t.received, t.sent, t.memberTime, t.share]}
         empty={data ? t.noRequests : t.loading}
         hasNumbers
       >
-        {data?.keys.map(({ key, reads, writes }) => (
-          <tr key={key}>
+        {data?.rows.map((row) => (
+          <tr key={`${row.isPrefix} ${row.key}`}>
             <td>
-              <KeyLink name={key} />
+              {row.isPrefix ? (
+                <a href={linkTo('top', { prefix: row.key, separator })}>
+                  <code>{showKey(row.key)}</code>*
+                </a>
+              ) : (
+                <KeyLink name={row.key} />
+              )}
             </td>
-            <td>{rate(reads)}</td>
-            <td>{rate(writes)}</td>
+            <td>{showNumber(row.requests)}</td>
+            <td>{showSize(row.receivedBytes)}</td>
+            <td>{showSize(row.sentBytes)}</td>
+            <td>{showMs(row.timeUs / 1000)}</td>
             <td>
-              <Share part={reads + writes} whole={data.reads + data.writes} />
+              <Share part={row.timeUs} whole={data.timeUs || 1} />
             </td>
           </tr>
         ))}
@@ -151,12 +158,15 @@ function OnRequest({ title, note, action, children }: OnRequestProps) {
 }
 
 function Clients() {
-  const { data, error, isLoading } = useApi('clients', {
+  // A client that connects anew for each request stands out only in the sum of its host.
+  const [byPort, setByPort] = useState(true);
+  const { error, isLoading, ...query } = useApi('clients', {
     durationMs: CLIENT_COUNT_MS,
     limit: TOP_ROWS_MAX,
     sortBy: 'time',
-    byPort: false,
+    byPort,
   });
+  const data = isLoading ? undefined : query.data;
   const head = [
     t.client,
     t.requests,
@@ -169,6 +179,9 @@ function Clients() {
   ];
   return (
     <>
+      <label class="check">
+        <input type="checkbox" checked={byPort} onChange={() => setByPort(!byPort)} /> {t.byPort}
+      </label>
       <Problem error={error} />
       <Table head={head} empty={isLoading ? t.loading : t.noRequests} hasNumbers>
         {data?.clients.map((row) => {

@@ -2,7 +2,7 @@
 // this is not a public API.
 
 import type { MemberReport } from '../../lib/base/member-report.ts';
-import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
+import type { ClientsResponse, KeyBytes } from '../../lib/proto/gen/top.ts';
 
 /** Bytes as a string with one character for each: strings then compare as keys do. */
 export type Binary = string;
@@ -160,6 +160,12 @@ export interface Traffic {
 
 export interface HotKeys extends Traffic {
   readonly keys: readonly (Traffic & { readonly key: Binary })[];
+}
+
+/** The rows of `etcdctl top keys --sort-by=time`. */
+export interface BusyKeys {
+  readonly rows: readonly (Omit<KeyBytes, 'key'> & { key: Binary; isPrefix: boolean })[];
+  readonly timeUs: number;
 }
 
 export interface SizeQuery {
@@ -323,7 +329,7 @@ export interface Api {
   accounts: [object, { users: readonly string[]; roles: readonly string[] }];
   user: [{ name: string }, UserDetails];
   role: [{ name: string }, RoleDetails];
-  'hot-keys': [HotQuery, HotKeys];
+  'hot-keys': [HotQuery, BusyKeys];
   clients: [ClientQuery, ClientsResponse];
   sizes: [SizeQuery, PrefixSizes];
   'history-sizes': [HistoryQuery, HistorySizes];

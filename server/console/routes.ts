@@ -1,9 +1,10 @@
 // The handlers of the paths below /api/. All are read-only.
 
+import type { KeyBytesResponse } from '../../lib/proto/gen/top.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { TenantReports } from '../rpc/tenants/tenant-reports.ts';
 import { createAccountRoutes, fullQuotas } from './accounts.ts';
-import type { Api, Session } from './api.ts';
+import type { Api, BusyKeys, Session } from './api.ts';
 import { readChanges } from './changes.ts';
 import {
   binary,
@@ -19,6 +20,7 @@ import {
   treePageOf,
 } from './fields.ts';
 import { measureHistory } from './history-sizes.ts';
+import { binaryOf } from './intervals.ts';
 import { readHistory } from './key-history.ts';
 import type { KeyTraffic } from './key-traffic.ts';
 import { findRow, readOutline, readRows } from './key-tree.ts';
@@ -78,10 +80,20 @@ export function createRoutes(deps: RouteDeps): Routes {
       }),
     leases: (viewer, request) => listLeases(deps, viewer, binary(request, 'prefix')),
     'lease-times': (_, request) => leaseTimes(deps.leases, texts(request, 'ids', LEASES_MAX)),
-    'hot-keys': (viewer, request) => deps.traffic.count(viewer, hotQueryOf(request)),
+    'hot-keys': async (viewer, request) =>
+      busyKeys(await deps.traffic.weigh(viewer, hotQueryOf(request), true)),
     clients: (viewer, request) => deps.countClients(viewer, clientQueryOf(request)),
     sizes: (viewer, request) => measurePrefixes(scanner, viewer, sizeQueryOf(request)),
     'history-sizes': (viewer, request) => measureHistory(scanner, viewer, historyQueryOf(request)),
     ...createAccountRoutes(deps),
   };
+}
+
+function busyKeys({ prefixes, keys, timeUs }: KeyBytesResponse): BusyKeys {
+  const rows = [...prefixes, ...keys].map((row, i) => ({
+    ...row,
+    key: binaryOf(row.key),
+    isPrefix: i < prefixes.length,
+  }));
+  return { rows: rows.sort((a, b) => b.timeUs - a.timeUs), timeUs };
 }

@@ -30,12 +30,12 @@ async function edit({ page, url, client }: Stage, key: string, value: string) {
   await editor(page).press('Control+End');
 }
 
-async function downloaded(page: Page, start: () => Promise<void>) {
+export async function downloaded(page: Page, start: () => Promise<void>) {
   const [file] = await Promise.all([page.waitForEvent('download'), start()]);
   return readFileSync(await file.path());
 }
 
-function upload(page: Page, content: string | Buffer) {
+export function upload(page: Page, content: string | Buffer) {
   return page.getByLabel('File', { exact: true }).setInputFiles({
     name: 'keys.json',
     mimeType: 'application/json',
@@ -43,7 +43,7 @@ function upload(page: Page, content: string | Buffer) {
   });
 }
 
-const prefixField = (page: Page) => page.getByRole('dialog').getByRole('textbox');
+export const prefixField = (page: Page) => page.getByRole('dialog').getByRole('textbox');
 
 export const DAILY_STEPS: Steps = {
   async 'JSON is highlighted, keeps its bytes, and warns when broken'(stage) {
@@ -219,6 +219,7 @@ export const DAILY_STEPS: Steps = {
     await see(page, '/copy/: 309');
     await auditNarrow(page, 'delete');
     await confirm(page, 'Delete');
+    await see(page, 'Keys deleted under /copy/: 309');
     strictEqual((await kv.get('/copy', { prefix: true })).count, 1);
   },
   async 'a search is bounded, continues, reads values and is canceled'({ page, client }) {

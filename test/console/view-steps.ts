@@ -174,7 +174,7 @@ export const VIEW_STEPS: Steps = {
     const load = () => Promise.all([client.kv.get(POD), client.kv.put(CONFIG, config(6))]);
     await whileRepeating(load, async () => {
       await open(page, 'Top');
-      await page.getByRole('row', { name: /checkout 0 [\d.]+/ }).waitFor();
+      await page.getByRole('row', { name: /checkout [1-9].* [\d.,]+ ms/ }).waitFor();
       await press(page, 'Measure');
       const history = page.getByRole('region', { name: 'History by prefix' });
       await history.getByRole('row', { name: /checkout [1-9][\d,]* [\d.]+ \w*B/ }).waitFor();
@@ -184,6 +184,8 @@ export const VIEW_STEPS: Steps = {
       strictEqual(await cell.evaluate((td) => getComputedStyle(td).textAlign), 'right');
       await audit(page, 'top');
       await press(page, 'Count');
+      await page.getByRole('row', { name: /^127\.0\.0\.1:\d+ [1-9].* [\d.,]+ ms/ }).waitFor();
+      await page.getByLabel('Each connection by itself').uncheck();
       await page.getByRole('row', { name: /^127\.0\.0\.1 [1-9].* [\d.,]+ ms/ }).waitFor();
       await auditNarrow(page, 'top');
       await history.getByRole('link', { name: '/app/', exact: true }).click();
