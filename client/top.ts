@@ -49,7 +49,7 @@ export interface HotKeysOptions extends TopOptions {
 
 /** How {@link Top.keyBytes} ranks keys. */
 export interface KeyBytesOptions extends HotKeysOptions {
-  /** Ranks by the member's time instead (default: false). A member of 0.6.0 ignores this. */
+  /** Ranks by the member's time instead (default: false). */
   readonly byTime?: boolean;
 }
 

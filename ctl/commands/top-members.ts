@@ -13,11 +13,6 @@ import { clientSettings, openClient } from '../global-flags.ts';
 import { REFUSAL_PROBE_MS } from '../limits.ts';
 import { refusalText, withCause } from './endpoint.ts';
 
-export function olderRelease(): ExitError {
-  const text = 'its release of etcd-ts lacks this form of top; 0.6.0 has --sort-by=bytes';
-  return new ExitError(Exit.badFeature, text);
-}
-
 /** Asks all endpoints at the same time, and shows the answers even if some are missing. */
 export async function askMembers<Answer>(
   invocation: Invocation,
@@ -67,13 +62,11 @@ export async function askMembers<Answer>(
   if (failures.length > 0) throw new SilentExit(exitCode);
 }
 
-/** Replaces the error of a server that lacks this form of top with one that says what it is. */
+/** Replaces the error of a server that lacks top with one that says what it is. */
 export async function explained(error: unknown, client: EtcdClient): Promise<unknown> {
   if (!isCallFailure(error)) return error;
   const { status, message } = error;
-  if (message.startsWith('sortBy must be')) return olderRelease();
   if (status !== GrpcStatus.unimplemented) return error;
-  if (message.startsWith('unknown method')) return olderRelease();
   if (message.startsWith('a gRPC proxy')) return new ExitError(Exit.badFeature, message);
   const what = await serverKindOf(client);
   return new ExitError(

@@ -16,11 +16,10 @@ import {
   clientsPrinter,
   historyPrinter,
   hotKeysPrinter,
-  isOld,
   keyBytesPrinter,
   prefixSizesPrinter,
 } from '../print/top.ts';
-import { askMembers, explained, olderRelease } from './top-members.ts';
+import { askMembers, explained } from './top-members.ts';
 
 const GROUP_FLAGS: NonNullable<Command['flags']> = [
   {
@@ -113,12 +112,9 @@ async function keys(invocation: Invocation): Promise<void> {
       top.hotKeys(endpoint, { ...options, prefix }),
     );
   } else {
-    await count(invocation, keyBytesPrinter(sortBy), async (top, endpoint, options) => {
-      const byTime = sortBy === 'time';
-      const answer = await top.keyBytes(endpoint, { ...options, prefix, byTime });
-      if (byTime && isOld(answer)) throw olderRelease();
-      return answer;
-    });
+    await count(invocation, keyBytesPrinter(sortBy), (top, endpoint, options) =>
+      top.keyBytes(endpoint, { ...options, prefix, byTime: sortBy === 'time' }),
+    );
   }
 }
 

@@ -66,7 +66,7 @@ export function keyBytesPrinter(sortBy: 'bytes' | 'time'): Printer<Counts<KeyByt
   const line = (name: string, load: Load): Line => ({
     names: [name],
     weight: weightOf(load, sortBy),
-    figures: [...loadCells(load), timeText(load)],
+    figures: [...loadCells(load), msText(load.timeUs)],
   });
   return printerOf((counts) =>
     ranked(['key', 'requests', 'in', 'out', 'time'], counts, (count) => [
@@ -93,8 +93,8 @@ export function clientsPrinter(
     figures: [
       ...loadCells(row),
       `${row.watchers}`,
-      timeText(row),
-      isOld(row) ? '-' : `${row.leases}`,
+      msText(row.timeUs),
+      `${row.leases}`,
       ...extra.map(() => `${weigh(row)}`),
     ],
   });
@@ -272,15 +272,6 @@ function weightOf(load: Load, sortBy: 'bytes' | 'time'): number {
 
 function loadCells({ requests, receivedBytes, sentBytes }: Load): string[] {
   return [`${requests}`, humanSize(receivedBytes), humanSize(sentBytes)];
-}
-
-/** Every message takes time, so this is from a member of 0.6.0, which counts no time or leases. */
-export function isOld({ timeUs, requests, sentBytes }: Load): boolean {
-  return timeUs === 0 && requests + sentBytes > 0;
-}
-
-function timeText(load: Load): string {
-  return isOld(load) ? '-' : msText(load.timeUs);
 }
 
 function msText(timeUs: number): string {

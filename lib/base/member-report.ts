@@ -21,7 +21,7 @@ export interface MemberReport {
   /** 0 for never. */
   readonly lastRepairMs: number;
   readonly priority: number;
-  /** The version of etcd-ts. Releases up to 0.4.0 do not report it. */
+  /** The version of etcd-ts. */
   readonly release?: string | undefined;
   readonly archiveProblem?: ArchiveProblem | undefined;
   readonly isDiskNearlyFull?: boolean | undefined;
@@ -50,18 +50,13 @@ export function compareFitness(a: Fitness, b: Fitness): number {
 
 /** The parts of a member's status that show its fitness. Go etcd sends none of them. */
 export interface FitnessSigns {
-  /** Releases up to 0.4.0 send none, and a later release may know more values. */
   readonly fitness?: unknown;
-  readonly isUnavailable?: boolean | undefined;
-  readonly isDamaged?: boolean | undefined;
   readonly isDiskNearlyFull?: boolean | undefined;
 }
 
-/** The published fitness, or else one derived from the other signs. The default is fit. */
+/** The published fitness, or else what the errors of a status tell. The default is fit. */
 export function fitnessOf(signs: FitnessSigns): Fitness {
   const published = FITNESS_ORDER.find((fitness) => fitness === signs.fitness);
   if (published !== undefined) return published;
-  if (signs.isUnavailable === true) return 'unavailable';
-  if (signs.isDamaged === true) return 'damaged';
   return signs.isDiskNearlyFull === true ? 'short' : 'fit';
 }

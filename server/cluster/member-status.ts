@@ -1,4 +1,4 @@
-// Reads the status that a member of any release publishes on its peer port. Go etcd has none.
+// Reads the status that a member publishes on its peer port. Go etcd has none.
 
 import {
   ARCHIVE_PROBLEMS,
@@ -11,7 +11,7 @@ import {
 export interface PublishedStatus {
   readonly fitness: Fitness;
   readonly space: 'room' | 'short' | 'out';
-  /** Undefined for Go etcd and releases before 0.3.0. */
+  /** Undefined for Go etcd. */
   readonly isHealthy: boolean | undefined;
   readonly isLeader: boolean;
   readonly appliedIndex: number | undefined;
@@ -22,12 +22,12 @@ export interface PublishedStatus {
   readonly backlog: readonly (readonly [index: number, sizeBytes: number])[];
   readonly memberIds: readonly unknown[];
   readonly followerIds: readonly unknown[];
-  /** The members to which a leader has no connection. Empty for releases up to 0.5.0. */
+  /** The members to which a leader has no connection. */
   readonly lostIds: readonly unknown[];
-  /** A leader's quorum needs a voter that has no room for its snapshot. False up to 0.6.0. */
+  /** A leader's quorum needs a voter that has no room for its snapshot. */
   readonly lacksWriteQuorum: boolean;
   readonly corruptIds: readonly unknown[];
-  /** Undefined for releases up to 0.3.0. */
+  /** Undefined for Go etcd. */
   readonly report: MemberReport | undefined;
 }
 
@@ -38,9 +38,8 @@ const countOf = (value: unknown): number | undefined =>
 export function readStatus(sent: Readonly<Record<string, unknown>>): PublishedStatus {
   const { fitness, space, isHealthy, sizeBytes, diskBytes } = sent;
   const report = sent['report'] === undefined ? undefined : reportOf(Object(sent['report']));
-  const isUnavailable = space === 'out' || report?.isRepairing || (report?.stalledMs ?? 0) > 0;
   return {
-    fitness: fitnessOf({ ...report, fitness, isUnavailable, isDamaged: isHealthy === false }),
+    fitness: fitnessOf({ fitness }),
     space: space === 'short' || space === 'out' ? space : 'room',
     isHealthy: isHealthy === undefined ? undefined : isHealthy !== false,
     isLeader: sent['isLeader'] === true,

@@ -8,8 +8,8 @@ export type Trouble = 'unreachable' | 'repairing' | 'damaged' | 'stalled' | 'bad
 export function troubleOf({ status }: MemberRow): Trouble | undefined {
   if (status === undefined) return 'unreachable';
   const { report, isHealthy } = status;
-  // Release 0.3.0 tells only whether its disk is healthy, and Go etcd not even that.
-  if (report === undefined) return isHealthy === false ? 'badDisk' : undefined;
+  // Go etcd tells nothing of its disk.
+  if (report === undefined) return undefined;
   if (report.isRepairing) return 'repairing';
   if (report.damage !== '') return 'damaged';
   if (report.stalledMs > 0) return 'stalled';

@@ -18,7 +18,7 @@ export interface PeerState {
   readonly isHealthy: boolean;
   /** A CORRUPT alarm says that its data may differ from the cluster's. */
   readonly isCorrupt: boolean;
-  /** Undefined for Go etcd and releases before 0.3.0, which cannot send a copy. */
+  /** Undefined for Go etcd, which cannot send a copy. */
   readonly store:
     | { readonly appliedIndex: number; readonly sizeBytes: number; readonly isLeader: boolean }
     | undefined;

@@ -102,7 +102,6 @@ export class RequestTraces {
       skipped: 0,
     });
     const { operation, detail } = subject();
-    const fields = Object.entries(detail);
     const steps = PHASES.filter((phase) => phases[phase] >= 1).map(
       (phase) => `'${phase}'  (duration: ${durationText(phases[phase])})`,
     );
@@ -110,9 +109,7 @@ export class RequestTraces {
     this.#logger.info('trace', {
       trace_id: Math.floor(Math.random() * 2 ** 31),
       operation,
-      // etcd has the keys in `detail`, which reports of the kubectl plugin up to 0.5.0 would show.
-      request: fieldsText(fields.filter(([, value]) => typeof value === 'string')),
-      detail: fieldsText(fields.filter(([, value]) => typeof value !== 'string')),
+      detail: fieldsText(Object.entries(detail)),
       duration: durationText(tookMs),
       start: new Date(wallMs - tookMs).toISOString(),
       end: new Date(wallMs).toISOString(),

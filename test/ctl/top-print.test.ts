@@ -17,12 +17,11 @@ function count(endpoint: string, bytes: Record<string, number>, user = '') {
   return { endpoint, ...createClientsResponse({ clients, sentBytes }) };
 }
 
-it('ranks a client by its sum over the members, and shows no time for 0.6.0', () => {
+it('ranks a client by its sum over the members', () => {
   const counts = [count('a', { one: 40, spread: 30 }), count('b', { spread: 35 })];
   const { rows } = clientsPrinter('bytes').table(counts);
   const names = rows.map((row) => row.slice(0, 2).join(' '));
   expect(names).toEqual(['b spread', 'a spread', 'a one', 'a total', 'b total']);
-  expect(rows[0].slice(-2)).toEqual(['-', '-']);
 });
 
 it('says when no row stands out', () => {

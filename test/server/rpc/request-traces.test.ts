@@ -34,9 +34,7 @@ it('counts the waits for the event loop and for earlier entries as queue', () =>
   trace({ askedMs: 10, applyMs: 305, appliedMs: 345, entryIndex: 7 }, 350);
   const phases = { queue: 35, agreement: 70, disk: 200, apply: 40, response: 5 };
   const steps = Object.entries(phases).map(([name, ms]) => `'${name}'  (duration: ${ms}ms)`);
-  expect(lines).toMatchObject([
-    { request: '{key:k; }', duration: '350ms', steps, longest: 'disk' },
-  ]);
+  expect(lines).toMatchObject([{ detail: '{key:k; }', duration: '350ms', steps, longest: 'disk' }]);
 });
 
 it('logs one trace a second for each longest phase', () => {
@@ -75,7 +73,11 @@ it('traces a slow entry unless its call has a line', () => {
   slow.applied([entry(10), entry(11)], undefined, 300);
   expect(lines).toMatchObject([
     { operation: 'put' },
-    { operation: 'lease_revoke', request: '{lease:000000000000000a; key:\\u001b; }', remote: '' },
+    {
+      operation: 'lease_revoke',
+      detail: '{lease:000000000000000a; key:\\u001b; deleted:1; }',
+      remote: '',
+    },
     { operation: 'apply', detail: '{entries:2; }' },
   ]);
 });
