@@ -95,8 +95,6 @@ export function check(name: string, value: unknown, { expected, test }: Kind): v
  * Other names pass, because programs share one object between calls and add fields of their own.
  */
 export function checkOptions(options: unknown, shape: Shape, name: string = 'options'): void {
-  // As in `isTree && { prefix: true }`.
-  if (options === false) return;
   if (!isObject(options) || SIGNAL.test(options)) {
     throw new TypeError(`${name} must be an object, got ${describe(options)}`);
   }

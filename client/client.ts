@@ -16,7 +16,6 @@ import type { BytesLike, CallOptions } from './method.ts';
 import { CALL_OPTIONS, CLIENT_OPTIONS } from './option-shapes.ts';
 import { Tenants } from './tenants.ts';
 import type { TlsSource } from './tls.ts';
-import { tlsSourceOf } from './tls.ts';
 import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from './token.ts';
 import { Top } from './top.ts';
 import { Watches } from './watch.ts';
@@ -116,7 +115,7 @@ export class EtcdClient implements AsyncDisposable {
     const { keepAliveWithoutCalls } = options;
     const sendBytesMax = options.sendBytesMax ?? SEND_BYTES_MAX;
     this.#pool = new ConnectionPool(endpoints, {
-      tls: tlsSourceOf(tls),
+      tls,
       keepAliveTimeMs,
       keepAliveTimeoutMs,
       keepAliveWithoutCalls,

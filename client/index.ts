@@ -41,7 +41,7 @@ export type { Indexes } from './recipes/indexed-map.ts';
 export { Informer, type InformerOptions } from './recipes/informer.ts';
 export { Queue } from './recipes/queue.ts';
 export { type RateLimit, RateLimiter } from './recipes/rate-limiter.ts';
-export { type AcquiredLock, type HeldLock, ReadWriteLock } from './recipes/read-write-lock.ts';
+export { type HeldLock, ReadWriteLock } from './recipes/read-write-lock.ts';
 export { type RegisterOptions, type Registration, register } from './recipes/registration.ts';
 export { type RunForLeaderOptions, runForLeader } from './recipes/run-for-leader.ts';
 export { type Transaction, type TransactOptions, transact } from './recipes/stm.ts';

@@ -147,7 +147,7 @@ export function txnRequest(options: TxnOptions): TxnRequest {
  * ```
  */
 export function getOp(key: BytesLike, options: GetOptions = {}): RequestOp {
-  return createRequestOp({ requestRange: rangeRequest(key, unlessIndex(options)) });
+  return createRequestOp({ requestRange: rangeRequest(key, options) });
 }
 
 /**
@@ -170,7 +170,7 @@ export function putOp(key: BytesLike, value: BytesLike, options: PutOptions = {}
  * ```
  */
 export function deleteOp(key: BytesLike, options: DeleteOptions = {}): RequestOp {
-  return createRequestOp({ requestDeleteRange: deleteRequest(key, unlessIndex(options)) });
+  return createRequestOp({ requestDeleteRange: deleteRequest(key, options) });
 }
 
 /**
@@ -287,9 +287,4 @@ function comparison(key: BytesLike, sign: CompareSign, rest: Partial<Compare>): 
 function operand(name: string, value: number | undefined): number {
   if (value !== Infinity) check(name, value ?? 0, INTEGER);
   return value ?? 0;
-}
-
-/** `keys.map(getOp)` passes an index in place of the options. */
-function unlessIndex<Options>(options: Options): Options | undefined {
-  return typeof options === 'number' ? undefined : options;
 }

@@ -128,7 +128,7 @@ export const TLS_OPTIONS: Shape = {
 export const CLIENT_OPTIONS: Shape = {
   endpoints: STRINGS,
   tls: kind('an object or a function', (value) =>
-    [OBJECT, FUNCTION, BOOLEAN].some(({ test }) => test(value)),
+    [OBJECT, FUNCTION].some(({ test }) => test(value)),
   ),
   namespace: BYTES,
   credentials: OBJECT,

@@ -26,12 +26,6 @@ export interface TlsOptions {
  */
 export type TlsSource = TlsOptions | (() => TlsOptions);
 
-/** JavaScript callers write `tls: isSecure && { ca }`, or `tls: true` for the system's CAs. */
-export function tlsSourceOf(given: TlsSource | boolean | undefined): TlsSource | undefined {
-  if (typeof given !== 'boolean') return given;
-  return given ? {} : undefined;
-}
-
 const PATH = kind('a path', (value) => typeof value === 'string' || value instanceof URL);
 
 /** Paths of PEM files. */

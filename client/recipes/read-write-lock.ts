@@ -15,19 +15,12 @@ import type { Session } from '../session.ts';
 export interface HeldLock extends AsyncDisposable {
   /** Larger than that of every holder that this one waited for. */
   readonly fencingToken: number;
-  /** The AbortSignal of an {@link AcquiredLock}. Your own implementation may leave it out. */
-  // biome-ignore lint/suspicious/noExplicitAny: 0.1.0's users omit it, 0.2.0's read it unchecked
-  readonly lost?: any;
+  /** Aborted when the lock's key is deleted, its session is lost, or it is released. */
+  readonly lost: AbortSignal;
   /** A comparison for transactions that is true while the lock is held. */
   isOwner(): Compare;
   /** Releases the lock. Never throws: after a failure the session is orphaned. */
   release(options?: CallOptions): Promise<void>;
-}
-
-/** What {@link ReadWriteLock} returns. */
-export interface AcquiredLock extends HeldLock {
-  /** Aborted when the lock's key is deleted, its session is lost, or it is released. */
-  readonly lost: AbortSignal;
 }
 
 /**
@@ -56,7 +49,7 @@ export class ReadWriteLock {
    * await using held = await lock.read({ signal });
    * ```
    */
-  read(options: TimedWaitOptions = {}): Promise<AcquiredLock> {
+  read(options: TimedWaitOptions = {}): Promise<HeldLock> {
     return this.#acquire('read', options);
   }
 
@@ -67,11 +60,11 @@ export class ReadWriteLock {
    * await using held = await lock.write({ signal });
    * ```
    */
-  write(options: TimedWaitOptions = {}): Promise<AcquiredLock> {
+  write(options: TimedWaitOptions = {}): Promise<HeldLock> {
     return this.#acquire('write', options);
   }
 
-  async #acquire(kind: 'read' | 'write', options: TimedWaitOptions): Promise<AcquiredLock> {
+  async #acquire(kind: 'read' | 'write', options: TimedWaitOptions): Promise<HeldLock> {
     const { client, leaseId } = this.#session;
     const key = `${this.#prefix}${kind}/${randomUUID()}`;
     const waiting = this.#session.until(timedWait(options));
