@@ -23,8 +23,6 @@ import { logLine } from '../../lib/command-line/log-line.ts';
 import { remove, replaceFile, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { gunzipped } from '../../lib/process/gzip.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
-import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { readLog, validSnapshots } from '../../server/storage/wal/read-log.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
 import { replayArchive } from '../utl/archive-replay.ts';
@@ -35,7 +33,7 @@ import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom, withinRoom } from './disk-room.ts';
 import { RESTORE_ROOM_FACTOR } from './limits.ts';
 import { readSaved } from './saved-database.ts';
-import { claimVolume, ownerOf, releaseVolume } from './volume-owner.ts';
+import { claimVolume, releaseVolume } from './volume-owner.ts';
 
 export interface RestoreOrder {
   readonly bucket: Bucket;
@@ -70,7 +68,6 @@ export interface RestoreReport {
 export async function restoreBackup(order: RestoreOrder): Promise<string> {
   const dataDir = join(order.directory, 'data');
   const reportPath = join(order.directory, 'restored.json');
-  if (await isUnmarkedResult(order, reportPath)) return await readFile(reportPath, 'utf8');
   const isNewDirectory = !existsSync(order.directory);
   await claimVolume(order.directory, requestOf(order));
   if (!existsSync(join(dataDir, 'member'))) {
@@ -97,21 +94,6 @@ function requestOf({ plan, name, bucketUrl, sha256, revisionBump }: RestoreOrder
   // The operator of release 0.7.0 asks for this number, and a restore may span its upgrade.
   const bump = revisionBump === 'auto' ? RESTORE_BUMP : revisionBump;
   return `member ${plan.memberId.toString(16)} from ${source}, revision +${bump}`;
-}
-
-/** Releases before 0.3.0 recorded no request: their report names the source, the log the member. */
-async function isUnmarkedResult(order: RestoreOrder, reportPath: string): Promise<boolean> {
-  if (!existsSync(reportPath) || (await ownerOf(order.directory)) !== undefined) return false;
-  try {
-    const report: RestoreReport = JSON.parse(await readFile(reportPath, 'utf8'));
-    const wal = join(order.directory, 'data/member/wal');
-    const start = validSnapshots(NODE_FILE_SYSTEM, wal).at(-1) ?? { index: 0, term: 0 };
-    const { nodeId } = readLog(NODE_FILE_SYSTEM, wal, start).metadata;
-    return report.name === order.name && nodeId === order.plan.memberId;
-  } catch {
-    // Unreadable files cannot be matched to the request.
-    return false;
-  }
 }
 
 async function restore(order: RestoreOrder, dataDir: string): Promise<void> {

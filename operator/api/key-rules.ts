@@ -30,20 +30,6 @@ export const KEY_RULES: readonly Rule[] = MAPS.map((place) => ({
   holds: ({ spec }) => Object.keys(mapAt(spec, place) ?? {}).every((key) => KEY.test(key)),
 }));
 
-export function withoutInvalidKeys(spec: EtcdClusterSpec): EtcdClusterSpec {
-  let result = spec;
-  for (const place of MAPS) {
-    const [part, field] = place;
-    const entries = Object.entries(mapAt(result, place) ?? {});
-    const valid = entries.filter(([key]) => KEY.test(key));
-    if (valid.length === entries.length) continue;
-    // An empty map would give Pods another fingerprint than no map.
-    const map = valid.length === 0 ? undefined : Object.fromEntries(valid);
-    result = { ...result, [part]: { ...result[part], [field]: map } };
-  }
-  return result;
-}
-
 function mapAt(spec: EtcdClusterSpec, [part, field]: Place): StringMap | undefined {
   const maps: Partial<Record<Place[1], StringMap>> | undefined = spec[part];
   return maps?.[field];

@@ -1,17 +1,12 @@
 // Chooses the spec that a cluster is run from. An invalid spec is not applied, but must not stop
 // repairs either, so the operator continues with the last valid spec from the status.
 import type { EtcdCluster, EtcdClusterSpec } from './etcd-cluster.ts';
-import { withoutInvalidKeys } from './key-rules.ts';
 import { problemsText, validateCluster } from './validation.ts';
 
 export interface InvalidSpec {
   readonly problems: string;
-  /**
-   * The substitute spec. `repaired` is the spec without its invalid map keys, for a cluster that an
-   * older operator left without a last valid spec. Other fields may have changed along with these
-   * keys, so no running Pod is replaced because of it.
-   */
-  readonly fallback: 'lastValid' | 'repaired' | 'none';
+  /** The substitute spec. */
+  readonly fallback: 'lastValid' | 'none';
 }
 
 export interface ValidCluster {
@@ -25,14 +20,9 @@ export function withValidSpec(cluster: EtcdCluster): ValidCluster {
   if (found.length === 0 || cluster.metadata.deletionTimestamp !== undefined) return { cluster };
   const problems = problemsText(found);
   const last = lastValidSpec(cluster);
-  const isStarted = cluster.status?.clusterID !== undefined;
-  const candidates = [
-    ['lastValid', last && withSafeguardsOf(cluster.spec, last)],
-    ['repaired', isStarted ? withoutInvalidKeys(cluster.spec) : undefined],
-  ] as const;
-  for (const [fallback, spec] of candidates) {
-    if (spec === undefined || validateCluster({ ...cluster, spec }).length > 0) continue;
-    return { cluster: { ...cluster, spec }, invalidSpec: { problems, fallback } };
+  const former = last && { ...cluster, spec: withSafeguardsOf(cluster.spec, last) };
+  if (former !== undefined && validateCluster(former).length === 0) {
+    return { cluster: former, invalidSpec: { problems, fallback: 'lastValid' } };
   }
   return { cluster, invalidSpec: { problems, fallback: 'none' } };
 }

@@ -31,8 +31,6 @@ export interface ConcernEntry {
   readonly run: Concern;
   /** For the manual, in Markdown. */
   readonly does: string;
-  /** The concern stops healthy members, so it is skipped while the spec is only a guess. */
-  readonly restarts?: true;
 }
 
 export const CONCERNS: readonly ConcernEntry[] = [
@@ -47,11 +45,7 @@ export const CONCERNS: readonly ConcernEntry[] = [
   },
   { run: recreateBrokenPod, does: 'recreates a Pod that does not run, when spec has changed' },
   { run: bootstrapCluster, does: 'the first member and the cluster ID, empty or from a backup' },
-  {
-    run: hibernate,
-    does: '`replicas: 0` and back, without a change of membership',
-    restarts: true,
-  },
+  { run: hibernate, does: '`replicas: 0` and back, without a change of membership' },
   { run: continueRemoval, does: 'completes the removal of members' },
   { run: replaceCorrupt, does: 'replaces the member of a CORRUPT alarm' },
   { run: growStorage, does: 'raises quota and volumes before the database is full' },
@@ -63,27 +57,21 @@ export const CONCERNS: readonly ConcernEntry[] = [
   {
     run: resizeFullVolume,
     does: 'recreates the Pod of a full volume that does not grow while it is mounted',
-    restarts: true,
   },
   { run: replaceUnhealthy, does: 'replaces a member after `replacement.unhealthyAfter`' },
-  { run: prepareDowngrade, does: 'prepares the cluster for a downgrade', restarts: true },
+  { run: prepareDowngrade, does: 'prepares the cluster for a downgrade' },
   { run: addLearner, does: 'adds and promotes a learner, or removes it after its deadline' },
   { run: awaitRestore, does: 'holds back what follows while a restore fetches its backup' },
   { run: scaleBesideRefusal, does: 'scales while the API server refuses the Pod of a new spec' },
-  { run: changeEncryption, does: 'turns TLS on or off', restarts: true },
+  { run: changeEncryption, does: 'turns TLS on or off' },
   { run: awaitWindow, does: 'holds back rolls until the maintenance window' },
-  {
-    run: awaitRollSlot,
-    does: 'holds back rolls after an operator upgrade, one cluster at a time',
-    restarts: true,
-  },
-  { run: rollConfiguration, does: 'restarts Pods one at a time, the leader last', restarts: true },
+  { run: awaitRollSlot, does: 'holds back rolls after an operator upgrade, one cluster at a time' },
+  { run: rollConfiguration, does: 'restarts Pods one at a time, the leader last' },
   { run: scale, does: 'one member more, or one fewer' },
-  { run: upgrade, does: 'the same as a roll, for another image', restarts: true },
+  { run: upgrade, does: 'the same as a roll, for another image' },
   {
     run: completeResize,
     does: 'recreates Pods whose file system does not grow while it is mounted',
-    restarts: true,
   },
   { run: defragment, does: 'one member at a time, where it frees enough' },
   { run: reportEncryption, does: 'reports what a change of TLS lacks to start' },

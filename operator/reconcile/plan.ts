@@ -189,9 +189,7 @@ function membersMoved({ members }: ClusterView, { actions }: Step): ReadonlySet<
 }
 
 function firstStep(view: ClusterView): Step | undefined {
-  const isGuessed = view.observed.invalidSpec?.fallback === 'repaired';
-  for (const { run, restarts } of CONCERNS) {
-    if (isGuessed && restarts === true) continue;
+  for (const { run } of CONCERNS) {
     const step = run(view);
     if (step !== undefined) return step;
   }

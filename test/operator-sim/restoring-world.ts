@@ -4,6 +4,7 @@
 
 import { bumpedRevision } from '../../ctl/utl/revision-bump.ts';
 import type { Prng } from '../../lib/base/prng.ts';
+import { USED_VOLUME } from '../../lib/base/used-volume.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdBackup } from '../../operator/api/etcd-backup.ts';
 import { API_VERSION, type EtcdClusterStatus } from '../../operator/api/etcd-cluster.ts';
@@ -30,8 +31,7 @@ type Fetch = 'succeeds' | 'findsData' | 'saysNothing' | 'fails' | 'runs' | 'wait
 
 const FETCHES: Readonly<Record<Fetch, PodStatus>> = {
   succeeds: { phase: 'Succeeded', ready: false, agentExitCode: 0 },
-  // As the agent of release 0.2.0 does.
-  findsData: { phase: 'Succeeded', ready: false, report: '{"name":"","revision":0,"hash":0}' },
+  findsData: { phase: 'Failed', ready: false, agentExitCode: 1, report: USED_VOLUME },
   saysNothing: { phase: 'Succeeded', ready: false, report: '' },
   fails: { phase: 'Failed', ready: false, agentExitCode: 1, report: 'there is no backup x.db' },
   runs: { phase: 'Running', ready: false },

@@ -61,8 +61,7 @@ export function fallbackContext(view: ClusterView): ClusterContext | undefined {
 export function underInvalidSpec({ observed }: ClusterView, step: Step): Step {
   const { problems, fallback = 'none' } = observed.invalidSpec ?? {};
   if (fallback === 'none' || step.reason === 'Paused') return step;
-  const basis = fallback === 'lastValid' ? 'the last valid spec' : 'spec without these keys';
   const doing = step.reason === 'Converged' ? '' : ` (${step.reason}: ${step.message})`;
-  const message = `${problems}; until it is corrected, the operator heals from ${basis}${doing}`;
+  const message = `${problems}; until it is corrected, the operator heals from the last valid spec${doing}`;
   return { ...step, reason: 'InvalidSpec', message, isMoving: false };
 }

@@ -89,8 +89,6 @@ function whyKept(
   );
   const source = pod && agentEnd(pod)?.isSuccess ? restoredBy(pod)?.file : undefined;
   const isRefused =
-    // The agent of release 0.2.0 reports an empty source for data that it found.
-    source === '' ||
     pod?.status?.report?.includes(USED_VOLUME) ||
     cluster.status?.lastRestore?.message.startsWith(claimFailure(name, USED_VOLUME));
   if (isRefused) return USED_VOLUME;

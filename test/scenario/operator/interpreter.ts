@@ -18,7 +18,6 @@
 //    clock SECONDS               the operator's clock is ahead by so much from now on
 //    zones ZONE...               the zones of the nodes of m1, m2, ...; "share M M": the first moves to the second's node
 //    offline-resize M            its file system grows only when its Pod is recreated
-//    forget-spec                 status.lastValidSpec is gone, as after an older operator
 //    waits                       the Events about waits are printed from now on
 //    unreported M                its kubelet does not report that it is up
 //    evict M                     its Pod is deleted, with 30 s to end
@@ -101,8 +100,6 @@ export class Interpreter {
         ),
       'offline-resize': ([member]) =>
         this.#quiet(this.#world.offlineResizes.add(`data-${this.#real(member)}`)),
-      'forget-spec': () =>
-        this.#quiet(Reflect.deleteProperty(this.#world.api.cluster?.status ?? {}, 'lastValidSpec')),
       waits: () => this.#quiet(Object.assign(this.#shown, { waits: true })),
       unreported: ([member]) => this.#quiet(this.#world.unreported.add(this.#real(member))),
       evict: ([member]) => this.#quiet(this.#world.deletePod(this.#pod(member), 30_000)),
