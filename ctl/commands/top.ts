@@ -33,7 +33,7 @@ const GROUP_FLAGS: NonNullable<Command['flags']> = [
     kind: 'int',
     initial: '1',
     usage:
-      'levels below the prefix to group by; if not given, the parts of a prefix that holds nearly everything are named too',
+      'levels below the prefix to group by; if not given, a prefix that holds nearly everything is replaced by its parts',
   },
 ];
 

@@ -1,5 +1,4 @@
 // Printers for `etcdctl top`. Keys are quoted, because they may contain control characters.
-import { equalBytes } from '../../lib/base/bytes.ts';
 import type {
   ClientLoad,
   ClientsResponse,
@@ -10,7 +9,6 @@ import type {
   HotKeysResponse,
   KeyBytes,
   KeyBytesResponse,
-  PrefixSize,
   PrefixSizesResponse,
 } from '../../lib/proto/gen/top.ts';
 import { LEADING_FRACTION, LOADED_CORE_FRACTION, UNEXPLAINED_TIME_FACTOR } from '../limits.ts';
@@ -32,12 +30,6 @@ interface Line {
   readonly names: readonly string[];
   readonly weight: number;
   readonly figures: readonly string[];
-}
-
-/** A prefix, with the figure that ranks it. */
-interface Share {
-  readonly name: Uint8Array;
-  readonly weight: number;
 }
 
 function printerOf<Answer>(report: (answer: Answer) => Report): Printer<Answer> {
@@ -124,22 +116,18 @@ function unexplainedNotes(counts: Counts<ClientsResponse>, durationMs: number): 
     .join('');
 }
 
-/** With `descends`, a prefix that holds nearly everything is shown with its parts. */
+/** With `descends`, a prefix that holds nearly everything is replaced by its parts. */
 export function prefixSizesPrinter(descends: boolean): Printer<PrefixSizesResponse> {
-  const share = (row: PrefixSize): Share => ({ name: row.prefix, weight: row.sizeBytes });
   return printerOf(({ prefixes, expanded, keyCount, sizeBytes, database }) => {
+    const shown = descends && expanded.length > 0 ? expanded : prefixes;
     const rows = [
-      ...prefixes.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
+      ...shown.map((row) => [quoted(row.prefix), `${row.keyCount}`, humanSize(row.sizeBytes)]),
       ['total', `${keyCount}`, humanSize(sizeBytes)],
     ];
-    const notes = databaseNote(database, [[sizeBytes, 'current values']], 'history and overhead');
-    return withParts(
-      { head: ['prefix', 'keys', 'size'], rows, notes },
-      prefixes.map(share).at(0),
-      descends ? expanded.map(share) : [],
-      sizeBytes,
-      humanSize,
-    );
+    const notes =
+      spreadNote(shown[0]?.sizeBytes, sizeBytes) +
+      databaseNote(database, [[sizeBytes, 'current values']], 'history and overhead');
+    return { head: ['prefix', 'keys', 'size'], rows, notes };
   });
 }
 
@@ -153,10 +141,10 @@ export function historyPrinter(
     humanSize(row.historyBytes),
   ];
   const field = sortBy === 'bytes' ? 'historyBytes' : 'revisions';
-  const share = (row: HistorySize): Share => ({ name: row.name, weight: row[field] });
   return printerOf(({ prefixes, expanded, keys, database, ...total }) => {
+    const shown = descends && expanded.length > 0 ? expanded : prefixes;
     const rows = [
-      ...prefixes.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
+      ...shown.map((row) => ['prefix', quoted(row.name), ...cells(row)]),
       ...keys.map((row) => ['key', quoted(row.name), ...cells(row)]),
       ['total', '', ...cells(total)],
     ];
@@ -164,46 +152,10 @@ export function historyPrinter(
       [total.historyBytes, 'history'],
       [total.sizeBytes, 'current values'],
     ];
-    const notes = databaseNote(database, parts, 'overhead');
-    return withParts(
-      { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows, notes },
-      prefixes.map(share).at(0),
-      descends ? expanded.map(share) : [],
-      total[field],
-      sortBy === 'bytes' ? humanSize : (count) => `${count} revisions`,
-    );
+    const notes =
+      spreadNote(shown[0]?.[field], total[field]) + databaseNote(database, parts, 'overhead');
+    return { head: ['kind', 'name', 'current', 'old revisions', 'history'], rows, notes };
   });
-}
-
-/**
- * Names the largest part of the first prefix in a further column, and all its parts in the notes.
- * The parts get no rows, because programs sum the rows or take the first.
- */
-function withParts(
-  { head, rows, notes }: Report,
-  first: Share | undefined,
-  expanded: readonly Share[],
-  whole: number,
-  textOf: (weight: number) => string,
-): Report {
-  const parts = expanded.filter(
-    ({ name }) => first && equalBytes(name.subarray(0, first.name.length), first.name),
-  );
-  const [largest] = parts;
-  if (first === undefined || largest === undefined)
-    return { head, rows, notes: spreadNote(first?.weight, whole) + notes };
-  const spread = largest.weight < LEADING_FRACTION * whole ? 'No part stands out.\n' : '';
-  const heading = `The largest parts of ${quoted(first.name)}, with their shares of the total:\n`;
-  const cell = `${quoted(largest.name)} ${percentText(largest.weight, whole)}`;
-  const lines = parts.map(
-    ({ name, weight }) =>
-      `  ${percentText(weight, whole).padStart(4)}  ${quoted(name)}  ${textOf(weight)}\n`,
-  );
-  return {
-    head: [...head, 'largest part'],
-    rows: rows.map((row, i) => [...row, i === 0 ? cell : '']),
-    notes: spread + notes + heading + lines.join(''),
-  };
 }
 
 /**

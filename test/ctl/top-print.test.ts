@@ -60,15 +60,10 @@ it('divides the size of the database', () => {
 });
 
 it.each([
-  ['top prefixes', prefixSizesPrinter, '8.0 kB', '1.0 kB'],
-  ['top history', (descends) => historyPrinter(descends, 'bytes'), '8.0 kB', '1.0 kB'],
-  [
-    'top history by revisions',
-    (descends) => historyPrinter(descends, 'revisions'),
-    '80 revisions',
-    '10 revisions',
-  ],
-])('%s names the parts of a prefix, and keeps the rows of --depth', (_, printer, jobs, pods) => {
+  ['top prefixes', prefixSizesPrinter, 0],
+  ['top history', (descends) => historyPrinter(descends, 'bytes'), 1],
+  ['top history by revisions', (descends) => historyPrinter(descends, 'revisions'), 1],
+])('%s shows the parts of a prefix, except with --depth', (_, printer, column) => {
   const sums = (bytes: number) => ({
     sizeBytes: bytes,
     historyBytes: bytes,
@@ -85,20 +80,17 @@ it.each([
     expanded: rows({ '/r/jobs/': 8000, '/z/': 1000, '/r/pods/': 1000 }),
     ...sums(10_000),
   });
-  const fixed = printer(false).table(answer);
-  const { head, rows: shown } = printer(true).table(answer);
-  expect(head).toEqual([...fixed.head, 'largest part']);
-  expect(shown.map((row) => row.slice(0, -1))).toEqual(fixed.rows);
-  expect(shown.map((row) => row.at(-1))).toEqual(['"/r/jobs/" 80%', '', '']);
-  expect(printer(true).notes(answer).split('\n')).toEqual([
-    'The largest parts of "/r/", with their shares of the total:',
-    `   80%  "/r/jobs/"  ${jobs}`,
-    `   10%  "/r/pods/"  ${pods}`,
-    '',
-  ]);
-  expect(printer(false).notes(answer)).toBe('');
+  const names = (descends: boolean, shown = answer) =>
+    printer(descends)
+      .table(shown)
+      .rows.slice(0, -1)
+      .map((row) => row[column]);
+  expect(names(true)).toEqual(['"/r/jobs/"', '"/z/"', '"/r/pods/"']);
+  expect(names(false)).toEqual(['"/r/"', '"/z/"']);
+  expect(names(true, { ...answer, expanded: [] })).toEqual(names(false));
+  expect(printer(true).notes(answer)).toBe('');
   const even = { ...answer, expanded: rows({ '/r/jobs/': 2000, '/r/pods/': 2000 }) };
-  expect(printer(true).notes(even)).toMatch(/^No part stands out/);
+  expect(printer(true).notes(even)).toMatch(/^No row stands out/);
 });
 
 it('escapes in JSON what a terminal would act on', () => {
