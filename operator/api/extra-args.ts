@@ -39,9 +39,8 @@ export const RETIRED_FLAGS: readonly string[] = [
 const DENIED_PATTERN = '-(file|auto-tls|client-cert-auth|cert-auth)(=|$)|^--(discovery|proxy)';
 
 /** Flags that have a field in options, whose validation an argument would bypass. */
-const REFUSED_OPTIONS = OPTION_FLAGS.filter((option) => option.isRefusedAsArgument);
-const OPTION_PATTERN = `^--(${REFUSED_OPTIONS.map(({ flag }) => flag).join('|')})(=|$)`;
-const optionText = REFUSED_OPTIONS.map(({ field, flag }) => `${field} (--${flag})`).join(', ');
+const OPTION_PATTERN = `^--(${OPTION_FLAGS.map(({ flag }) => flag).join('|')})(=|$)`;
+const optionText = OPTION_FLAGS.map(({ field, flag }) => `${field} (--${flag})`).join(', ');
 
 /**
  * Flags of 3.5 and 3.6 that 3.7 lacks, excluding denied ones. etcd: server/embed/config.go of each.

@@ -49,8 +49,7 @@ function optionArgs({ spec: { options } }: ClusterContext): readonly string[] {
   const { extraArgs = [] } = options;
   const args = OPTION_FLAGS.flatMap(({ field, flag, unit }) => {
     const value = options[field];
-    if (value === undefined || extraArgs.some((arg) => arg.split('=')[0] === `--${flag}`))
-      return [];
+    if (value === undefined) return [];
     if (unit === 'bytes') return `--${flag}=${parseQuantity(`${value}`)}`;
     return `--${flag}=${unit === 'milliseconds' ? parseDuration(`${value}`) : value}`;
   });

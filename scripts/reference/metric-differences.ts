@@ -18,7 +18,7 @@ export const DIFFERENT_METRICS: Readonly<Record<string, string>> = {
   etcd_disk_backend_commit_duration_seconds:
     "The store's write plus the latest sync of the WAL, because the store does not sync each commit.",
   etcd_disk_wal_fsync_duration_seconds:
-    'On a busy member, a sync can be reported as up to two turns of the event loop too short. `etcd_disk_wal_fsync_wait_duration_seconds` is the upper bound.',
+    'On a busy member, a sync can be reported as up to two turns of the event loop too short.',
   etcd_mvcc_db_open_read_transactions: 'Ordinary reads open none.',
   'etcd_mvcc_db_total_size_*':
     'Measures records, not the pages of bbolt; see [the quota](../full-disks.md#the-quota).',

@@ -241,9 +241,8 @@ export function openMemberStorage(
       syncTimer: new PoolTimer(),
       unsafeNoFsync: config.unsafeNoFsync,
       metrics: {
-        fsyncSeconds: (seconds, waitSeconds) => {
+        fsyncSeconds: (seconds) => {
           metrics.walFsyncSeconds.observe(seconds);
-          metrics.walFsyncWaitSeconds.observe(waitSeconds);
           metrics.lastSyncSeconds = seconds;
           metrics.entryTimes.diskMs += 1000 * seconds;
         },

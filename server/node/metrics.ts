@@ -21,7 +21,6 @@ const DISK_BOUNDS = exponentialBounds(0.001, 2, 14);
 /** Metrics that the node updates directly. */
 export interface NodeMetrics {
   readonly walFsyncSeconds: Histogram;
-  readonly walFsyncWaitSeconds: Histogram;
   lastSyncSeconds: number;
   readonly walWriteSeconds: Histogram;
   readonly backendCommitSeconds: Histogram;
@@ -62,10 +61,6 @@ export function createNodeMetrics(registry: MetricRegistry): NodeMetrics {
   const count = (name: string, help: string): Counter => registry.counter(name, help);
   return {
     walFsyncSeconds: disk('etcd_disk_wal_fsync_duration_seconds', 'Time of WAL syncs.'),
-    walFsyncWaitSeconds: disk(
-      'etcd_disk_wal_fsync_wait_duration_seconds',
-      'Time of WAL syncs, including the delay until the event loop notices their end.',
-    ),
     lastSyncSeconds: 0,
     walWriteSeconds: disk('etcd_disk_wal_write_duration_seconds', 'Time of WAL writes.'),
     backendCommitSeconds: disk(

@@ -36,8 +36,8 @@ import { encodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-mes
 import { type FillTarget, ZeroFiller } from './zero-filler.ts';
 
 export interface WalMetrics {
-  /** One sync, cuts included. `waitSeconds` lasts until the event loop has noticed its end. */
-  fsyncSeconds(seconds: number, waitSeconds: number): void;
+  /** One sync, cuts included. */
+  fsyncSeconds(seconds: number): void;
   /** One write into the page cache. */
   writeSeconds(seconds: number): void;
   writtenBytes(count: number): void;
@@ -465,7 +465,7 @@ export class Wal {
     }
     const tookMs = this.#monotonicMs() - startMs;
     this.#pace.record(tookMs);
-    this.#reportSync(tookMs, tookMs);
+    this.#reportSync(tookMs);
     done?.();
   }
 
@@ -507,12 +507,12 @@ export class Wal {
 
   readonly #finishSync = (): void => {
     const waitMs = this.#monotonicMs() - this.#syncStartMs;
-    this.#reportSync(this.#options.syncTimer === undefined ? waitMs : this.#syncCallsMs, waitMs);
+    this.#reportSync(this.#options.syncTimer === undefined ? waitMs : this.#syncCallsMs);
     this.#queue.finishSync();
   };
 
-  #reportSync(tookMs: number, waitMs: number): void {
-    this.#options.metrics?.fsyncSeconds(tookMs / 1000, waitMs / 1000);
+  #reportSync(tookMs: number): void {
+    this.#options.metrics?.fsyncSeconds(tookMs / 1000);
     if (tookMs > SLOW_SYNC_MS) {
       this.#logger.warn('slow fdatasync', {
         took: `${tookMs.toFixed(3)}ms`,
