@@ -72,3 +72,15 @@ export const PERMISSION_TURN_MS = 5;
 
 /** Watches of one range that a watcher tries to join. Current ones merge, so few are usual. */
 export const WATCH_CANDIDATES_MAX = 8;
+
+/** A member without a leader refuses a stream at once, so one that keeps it this long has one. */
+export const LEADER_KEPT_MS = 500;
+
+/** The pause before the next member is asked for a leader. */
+export const LEADER_PROBE_MS = 200;
+
+/** Three default election timeouts, after which a member too ends streams that require a leader. */
+export const LEADER_LOST_MS = 3_000;
+
+/** The events of a fragment, unless there is only one. Below the default size of any message. */
+export const WATCH_FRAGMENT_BYTES: number = 1024 * 1024;

@@ -17,6 +17,7 @@ import { Accounts } from './accounts.ts';
 import { createPassedOn } from './forwarded-methods.ts';
 import { createProxyHttp } from './http.ts';
 import { createKvProxy } from './kv-service.ts';
+import { LeaderProbe } from './leader-probe.ts';
 import { Leasing } from './leasing.ts';
 import { createMemberList } from './member-list.ts';
 import { createProxyMetrics } from './metrics.ts';
@@ -83,8 +84,11 @@ export function createGrpcProxy(options: GrpcProxyOptions): GrpcProxy {
       leasing,
     }),
   );
-  const groups = new WatchGroups({ client, metrics, keySpace, wait });
-  grpc.register(createWatchProxy({ groups, accounts: new Accounts(client.caller), keySpace }));
+  const leader = new LeaderProbe({ caller: client.caller, clock: SYSTEM_CLOCK, wait });
+  const groups = new WatchGroups({ client, metrics, keySpace, leader, wait });
+  grpc.register(
+    createWatchProxy({ groups, leader, accounts: new Accounts(client.caller), keySpace }),
+  );
   grpc.register(createPassedOn(upstream, keySpace));
   grpc.register(createMemberList(upstream, advertised, () => registration?.entries ?? []));
   grpc.register(createHealthService(new HealthState()));

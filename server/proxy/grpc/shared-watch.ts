@@ -3,7 +3,7 @@
 import type { EtcdClient } from '../../../client/client.ts';
 import { type CallFailure, toCallFailure } from '../../../client/client-error.ts';
 import type { Watcher } from '../../../client/watch.ts';
-import type { Event } from '../../../lib/proto/gen/kv.ts';
+import { type Event, sizeEvent } from '../../../lib/proto/gen/kv.ts';
 import {
   createWatchResponse,
   encodeWatchResponse,
@@ -42,6 +42,26 @@ export function encodeEvents(events: readonly Event[], prevKv: boolean): Uint8Ar
   return encodeWatchResponse(createWatchResponse({ events: shown }));
 }
 
+/** Divides events into lists of about `bytesMax` at most. */
+export function fragmentsOf(
+  events: readonly Event[],
+  prevKv: boolean,
+  bytesMax: number,
+): Event[][] {
+  const fragments: Event[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const event of events) {
+    const eventBytes = sizeEvent(prevKv ? event : { ...event, prevKv: undefined });
+    bytes += eventBytes;
+    if (bytes > bytesMax) {
+      fragments.push([]);
+      bytes = eventBytes;
+    }
+    fragments.at(-1)?.push(event);
+  }
+  return fragments;
+}
+
 /** A watcher of a client, as a shared watch sees it. */
 export interface Receiver {
   readonly key: Uint8Array;
@@ -54,6 +74,8 @@ export interface Receiver {
 
 export interface SharedWatchOptions {
   readonly client: EtcdClient;
+  /** Lets the watch leave a member that is cut off, but not begin while none has a leader. */
+  readonly requireLeader: boolean;
   readonly visible: (event: Event) => Event;
   /** Called after each upstream response that went to all receivers. */
   readonly onDelivered: () => void;
@@ -90,12 +112,21 @@ export class SharedWatch<Member extends Receiver> {
       ...(rangeEnd.length === 0 ? {} : { rangeEnd }),
       startRevision,
       token,
+      requireLeader: options.requireLeader,
       prevKv: true,
       progressNotify: true,
       fragment: true,
     });
     this.settled = this.#begin();
     void this.#run();
+  }
+
+  get requiresLeader(): boolean {
+    return this.#options.requireLeader;
+  }
+
+  get isCreated(): boolean {
+    return this.#nextRevision > 0;
   }
 
   /** True once the watch has caught up on historical events. */

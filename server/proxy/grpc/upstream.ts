@@ -22,7 +22,7 @@ export type DuplexStream = Opened<typeof Caller.prototype.bidiStream<Uint8Array,
 const REPEATABLE =
   /\/(?:Range|LeaseTimeToLive|LeaseLeases|MemberList|Status|HashKV|Hash|AuthStatus|UserGet|UserList|RoleGet|RoleList|Leader)$/;
 
-function rawMethod(path: string): RawMethod {
+export function rawMethod(path: string): RawMethod {
   const same = (bytes: Uint8Array): Uint8Array => bytes;
   return { path, encode: same, decode: same, repeatable: REPEATABLE.test(path) };
 }
@@ -30,6 +30,10 @@ function rawMethod(path: string): RawMethod {
 /** The token that a call came with. etcd passes on `token` and nothing else. */
 export function tokenOf(call: GrpcCall): string {
   return call.metadata('token') ?? '';
+}
+
+export function requiresLeader(call: GrpcCall): boolean {
+  return call.metadata('hasleader') === 'true';
 }
 
 export class Upstream {
@@ -68,7 +72,7 @@ export class Upstream {
       signal,
       timeoutMs: Math.max(call.deadlineMs - this.#clock.monotonicMs(), 0),
       token: tokenOf(call),
-      requireLeader: call.metadata('hasleader') === 'true',
+      requireLeader: requiresLeader(call),
     };
   }
 

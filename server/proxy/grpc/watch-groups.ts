@@ -5,6 +5,7 @@ import type { EtcdClient } from '../../../client/client.ts';
 import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
 import type { Event } from '../../../lib/proto/gen/kv.ts';
+import type { LeaderProbe } from './leader-probe.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import { PermissionReads } from './permission-reads.ts';
 import { latin1 } from './range-index.ts';
@@ -29,6 +30,7 @@ export interface WatchGroupsDeps {
   readonly client: EtcdClient;
   readonly metrics: ProxyMetrics;
   readonly keySpace: KeySpace | undefined;
+  readonly leader: Pick<LeaderProbe, 'isLost' | 'listeners'>;
   readonly wait: (ms: number) => Promise<void>;
 }
 
@@ -48,6 +50,7 @@ export class WatchGroups {
     this.#deps = deps;
     this.#permissions = new PermissionReads(deps.client, deps.wait);
     deps.metrics.watchersCoalescing.read = () => this.#places.size - this.#watchCount;
+    deps.leader.listeners.add(() => this.#followLeader());
   }
 
   /** Attaches a watcher to an existing watch or opens a new one. */
@@ -63,7 +66,9 @@ export class WatchGroups {
     const mayJoin =
       (resumes && opening) || this.#groups.get(group)?.find(() => watcher.nextRevision);
     // If the check fails, a new watch with the watcher's token reports the error.
-    const header = mayJoin ? await this.#permissions.check(watcher, group) : undefined;
+    // Without a leader it would only wait, so the watcher gets a new watch, which merges later.
+    const mayCheck = mayJoin && !this.#deps.leader.isLost;
+    const header = mayCheck ? await this.#permissions.check(watcher, group) : undefined;
     // A slow client's watchers are placed again when it catches up, even those that wait here.
     if (watcher.isClosed || this.#places.has(watcher)) return;
     const watches = this.#groups.get(group);
@@ -109,10 +114,11 @@ export class WatchGroups {
   }
 
   #open(watcher: PlacedWatcher, group: string): void {
-    const { client, keySpace, metrics } = this.#deps;
+    const { client, keySpace, metrics, leader } = this.#deps;
     const watch = new SharedWatch<PlacedWatcher>(
       {
         client,
+        requireLeader: !leader.isLost,
         visible: keySpace === undefined ? (event) => event : (event) => visible(keySpace, event),
         onDelivered: () => metrics.eventsCoalescing.add(Math.max(watch.receivers.size - 1, 0)),
         onAdvanced: () => {
@@ -130,6 +136,19 @@ export class WatchGroups {
     watches.count++;
     this.#watchCount++;
     this.#groups.set(group, watches);
+  }
+
+  /**
+   * Without a leader, watches that wait for their creation begin on any member. Once there is a
+   * leader they begin again, because their member may still be cut off.
+   */
+  #followLeader(): void {
+    const { isLost } = this.#deps.leader;
+    const moved = [...this.#places].filter(([, { watch }]) =>
+      watch.requiresLeader ? isLost && !watch.isCreated : !isLost,
+    );
+    for (const [watcher] of moved) this.leave(watcher);
+    for (const [watcher] of moved) void this.place(watcher);
   }
 
   /** Merges separate watches once they have caught up with each other. */

@@ -5,7 +5,7 @@ import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
 import { WatchCanceledError } from '../../../client/watch.ts';
 import { concatBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
-import { GrpcStatus, isEtcdError } from '../../../lib/base/errors.ts';
+import { EtcdError, GrpcStatus, isEtcdError } from '../../../lib/base/errors.ts';
 import { type Event, EventType } from '../../../lib/proto/gen/kv.ts';
 import {
   createWatchResponse,
@@ -17,14 +17,16 @@ import {
   type WatchResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 import type { BidiCall, BidiListener, ServiceTable } from '../../rpc/grpc/types.ts';
-import { WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
+import { WATCH_FRAGMENT_BYTES, WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
 import type { Accounts } from './accounts.ts';
-import { encodeEvents, NO_WATCH_ID, type SharedBatch } from './shared-watch.ts';
-import { failFrom, tokenOf } from './upstream.ts';
+import type { LeaderProbe } from './leader-probe.ts';
+import { encodeEvents, fragmentsOf, NO_WATCH_ID, type SharedBatch } from './shared-watch.ts';
+import { failFrom, requiresLeader, tokenOf } from './upstream.ts';
 import type { PlacedWatcher, WatchGroups } from './watch-groups.ts';
 
 export interface WatchProxyDeps {
   readonly groups: WatchGroups;
+  readonly leader: LeaderProbe;
   readonly accounts: Accounts;
   readonly keySpace: KeySpace | undefined;
 }
@@ -39,6 +41,7 @@ export function createWatchProxy(deps: WatchProxyDeps): ServiceTable {
 class WatchProxyCall implements BidiListener {
   readonly #call: BidiCall;
   readonly #groups: WatchGroups;
+  readonly #leader: LeaderProbe;
   readonly #keySpace: KeySpace | undefined;
   readonly #watchers: Map<bigint, ClientWatcher> = new Map();
   /** Watchers with an outstanding progress request. */
@@ -48,12 +51,18 @@ class WatchProxyCall implements BidiListener {
   #account = '';
   hasCreated = false;
 
-  constructor(call: BidiCall, { groups, accounts, keySpace }: WatchProxyDeps) {
+  constructor(call: BidiCall, { groups, leader, accounts, keySpace }: WatchProxyDeps) {
     this.#call = call;
     this.#groups = groups;
     this.#keySpace = keySpace;
+    this.#leader = leader;
+    leader.start();
+    if (requiresLeader(call)) {
+      leader.listeners.add(this.#endWithoutLeader);
+      this.#endWithoutLeader();
+    }
     const token = tokenOf(call);
-    if (token === '') return;
+    if (token === '' || call.finished) return;
     call.pause();
     void accounts.of(token).then((account) => {
       this.#account = account;
@@ -131,6 +140,12 @@ class WatchProxyCall implements BidiListener {
     this.#behind.delete(watcher);
   }
 
+  readonly #endWithoutLeader = (): void => {
+    if (!this.#leader.isLost) return;
+    failFrom(this.#call, new EtcdError('noLeader'));
+    this.#close();
+  };
+
   #create(request: WatchCreateRequest): void {
     const { watchId } = request;
     if (watchId !== 0n && this.#watchers.has(watchId)) {
@@ -180,6 +195,7 @@ class WatchProxyCall implements BidiListener {
   }
 
   #close(): void {
+    this.#leader.listeners.delete(this.#endWithoutLeader);
     for (const watcher of [...this.#watchers.values()]) this.#end(watcher);
   }
 }
@@ -242,7 +258,7 @@ class ClientWatcher implements PlacedWatcher {
       this.#takeProgress(header);
       return;
     }
-    const { prevKv } = this.#request;
+    const { prevKv, fragment } = this.#request;
     const wanted = events.filter((event) => this.#wants(event));
     const reached = events.at(-1)?.kv?.modRevision ?? 0;
     if (reached < this.#nextRevision) return;
@@ -251,7 +267,14 @@ class ClientWatcher implements PlacedWatcher {
     if (wanted.length === 0) return;
     this.toldRevision = wanted.at(-1)?.kv?.modRevision ?? 0;
     const isAll = wanted.length === events.length;
-    this.#send(header, {}, isAll ? batch.encoded(prevKv) : encodeEvents(wanted, prevKv));
+    const encoded = isAll ? batch.encoded(prevKv) : encodeEvents(wanted, prevKv);
+    if (!fragment || encoded.length <= WATCH_FRAGMENT_BYTES) {
+      this.#send(header, {}, encoded);
+      return;
+    }
+    const fragments = fragmentsOf(wanted, prevKv, WATCH_FRAGMENT_BYTES);
+    for (const [i, part] of fragments.entries())
+      this.#send(header, { fragment: i < fragments.length - 1 }, encodeEvents(part, prevKv));
   }
 
   /** A report of progress for this watcher alone. */

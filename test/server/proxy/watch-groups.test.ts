@@ -272,3 +272,25 @@ it('closes a failed watch once, although its error detaches a slow client', asyn
   await settle();
   expect(rig.metrics.watchersCoalescing.read()).toBe(0);
 });
+
+it('begins a waiting watch without a leader, and again once there is one', async () => {
+  const rig = await WatchRig.running();
+  const [waiting] = await rig.arrive(1, () => ({ key: 'other' }));
+  const open = () =>
+    rig.sources
+      .filter(({ isCanceled }) => !isCanceled)
+      .map(({ requireLeader, nextRevision }) => [requireLeader, nextRevision]);
+  await rig.setLeaderLost(true);
+  expect(open()).toEqual([
+    [true, 11],
+    [false, 0],
+  ]);
+  rig.sources.at(-1).create(10);
+  await settle();
+  expect(waiting.told).toEqual(['created at 10']);
+  await rig.setLeaderLost(false);
+  expect(open()).toEqual([
+    [true, 11],
+    [true, 11],
+  ]);
+});

@@ -18,6 +18,7 @@ interface Read {
 /** An upstream watch. */
 export class Source {
   readonly token: string;
+  readonly requireLeader: boolean;
   nextRevision: number;
   isCanceled = false;
   progressRequests = 0;
@@ -25,7 +26,8 @@ export class Source {
   readonly #created: Promise<unknown>;
   #onCreated: (response: unknown) => void;
 
-  constructor({ token, startRevision }) {
+  constructor({ token, startRevision, requireLeader }) {
+    this.requireLeader = requireLeader;
     this.token = token;
     this.nextRevision = startRevision;
     this.#created = new Promise((resolve) => {
@@ -118,6 +120,7 @@ export class Member {
 export class WatchRig {
   revision = 10;
   readonly metrics = createProxyMetrics(new MetricRegistry());
+  readonly leader = { isLost: false, listeners: new Set<() => void>() };
   readonly groups: WatchGroups;
   readonly sources: Source[] = [];
   readonly timers: (() => void)[] = [];
@@ -140,7 +143,13 @@ export class WatchRig {
     };
     const wait = () => new Promise<void>((resolve) => this.timers.push(resolve));
     const client = { kv: { range }, watches: { open } };
-    this.groups = new WatchGroups({ client, metrics: this.metrics, keySpace: undefined, wait });
+    this.groups = new WatchGroups({
+      client,
+      metrics: this.metrics,
+      keySpace: undefined,
+      leader: this.leader,
+      wait,
+    });
   }
 
   /** With one watcher whose watch is created. */
@@ -157,6 +166,12 @@ export class WatchRig {
     for (const member of members) void this.groups.place(member);
     await setImmediate();
     return members;
+  }
+
+  async setLeaderLost(isLost: boolean): Promise<void> {
+    this.leader.isLost = isLost;
+    for (const listener of this.leader.listeners) listener();
+    await setImmediate();
   }
 
   /** Answers the reads that have been sent, and returns them. */
