@@ -44,7 +44,7 @@ export const FOLDERS: Readonly<Record<string, Folder>> = {
   'server/http': PROTOCOL,
   'server/http2': PROTOCOL,
   'server/listen': PROTOCOL,
-  'server/proxy': { steps: [...MEMBER.steps, 'age-short'] },
+  'server/proxy': { steps: [...MEMBER.steps, 'age-short', 'integration-proxy'] },
   'server/console': { steps: ['console', 'on-call'] },
   'server/testing': { steps: ['testing', 'package'] },
   'server/embed': { steps: ['testing', 'package'] },

@@ -23,6 +23,7 @@ adapt_harness() {
     -e '/^type member struct/a options memberConfig' \
     -e '/^\tm.Name = mcfg.name/a m.options = mcfg' cluster.go
   sed -i -e 's/\*etcdserver.EtcdServer$/*serverProcess/' -e 's/Cluster().ID()/ClusterID()/' cluster.go hashkv_test.go
+  sed -i -e 's/string{m.grpcURL}/string{clientEndpoint(m.grpcURL)}/' -e 's/endpoints, m.grpcURL/endpoints, clientEndpoint(m.grpcURL)/' cluster.go
   sed -i 's/b.dialer.Dial()/b.dialWhenListening()/' bridge.go
   # All packages run in the same kind of folder.
   sed -i 's|MustAbsPath("../../|MustAbsPath("|' clientv3/connectivity/dial_test.go
@@ -33,6 +34,8 @@ adapt_harness() {
   # A second call of BeforeTest makes these tests skip themselves.
   sed -E -i '/^func test(WatchCancelRunning|MutexTryLock)\(/,/^}/{/BeforeTest/d}' \
     clientv3/watch_test.go clientv3/experimental/recipes/v3_lock_test.go
+  # This test ends by counting the streams of Go's client at the member, where a proxy has opened them.
+  sed -i '/^func TestWatchWithRequireLeader(/,/^}/s/^\tcnt, err :=/\tif integration.Proxy != "" { return }\n&/' clientv3/watch_test.go
   # Processes do not share their metrics, so ask the member that received the snapshot.
   sed -i 's/Members\[(lead+1)%3\]/Members[0]/' v3_watch_restore_test.go
   # Some tests stop a member to edit its bbolt file.

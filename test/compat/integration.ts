@@ -1,5 +1,6 @@
 // Runs etcd's integration tests against our server, or with --control against Debian's etcd.
 // Arguments are `all`, packages, or tests as PACKAGE:TEST. Without any, the commit chooses a share.
+// With --proxy, the tests of watches and leases reach each member through a gRPC proxy.
 
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -13,10 +14,15 @@ import { type GoTest, type Places, patternOf, readList, runTests, withGoTests } 
 /** The whole list takes over 20 minutes on two busy processors, mostly to start members. */
 const PARTS = 4;
 const ALONE = readList('integration/alone.txt');
+/** The package `lease` also has the tests of a client's cache, named TestLeasing. */
+const PROXIED = /^(?:integration|clientv3|lease):Test(?:V3)?(?:Watch|Lease)/;
 const SERVER_LOG_LINE = /^ *\{"level":|^ +logger\.go:/;
 
 const { values, positionals } = parseArgs({
-  options: { control: { type: 'boolean', default: false } },
+  options: {
+    control: { type: 'boolean', default: false },
+    proxy: { type: 'boolean', default: false },
+  },
   allowPositionals: true,
 });
 const side = values.control ? 'control' : 'ours';
@@ -39,7 +45,9 @@ async function listTests(work: string): Promise<readonly string[]> {
 
 /** A test that is asked for by name runs even if it is an exception. */
 async function chooseTests(all: readonly string[]): Promise<readonly string[]> {
-  const usable = all.filter((name) => !exceptions.includes(name));
+  const usable = all.filter(
+    (name) => !exceptions.includes(name) && (!values.proxy || PROXIED.test(name)),
+  );
   if (positionals.length === 0) {
     const items = usable.map((name) => ({ name, text: name }));
     return [
@@ -58,6 +66,7 @@ function testOf(name: string, { work, debianBin }: Places): GoTest {
   const colon = name.indexOf(':');
   const pattern = (line: string): string => patternOf(line.slice(colon + 1));
   const skipped = exceptions.filter((line) => line.startsWith(`${name}/`));
+  const server = values.control ? join(debianBin, 'etcd') : SERVER_BIN;
   return {
     name,
     command: [
@@ -65,9 +74,9 @@ function testOf(name: string, { work, debianBin }: Places): GoTest {
       `-test.run=${pattern(name)}`,
       `-test.skip=${skipped.map(pattern).join('|')}`,
     ],
-    env: { INTEGRATION_SERVER: values.control ? join(debianBin, 'etcd') : SERVER_BIN },
+    env: { INTEGRATION_SERVER: server, INTEGRATION_PROXY: values.proxy ? server : '' },
     // A test that starts no member, or embeds Go's, would pass whatever our server does.
-    mustLog: 'started member ',
+    mustLog: values.proxy ? 'started proxy ' : 'started member ',
     runsAlone: ALONE.includes(name),
     noise: SERVER_LOG_LINE,
   };
@@ -75,7 +84,7 @@ function testOf(name: string, { work, debianBin }: Places): GoTest {
 
 await withGoTests('build-integration.sh', async (places) => {
   const names = await chooseTests(await listTests(places.work));
-  const tally = new Tally(`etcd integration tests (${side})`);
+  const tally = new Tally(`etcd integration tests (${side}${values.proxy ? ', proxied' : ''})`);
   await runTests(
     names.map((name) => testOf(name, places)),
     places,
