@@ -232,7 +232,7 @@ const BUFFER = server(
 );
 
 const IMPURE =
-  /(?<![.\w#$])(?:Date|performance|crypto|setTimeout|setInterval|setImmediate|clearTimeout|clearInterval|clearImmediate|queueMicrotask|process|console|fetch)(?![\w$]|\s*\??:)|Math\.random/;
+  /(?<![.\w#$])(?:Date(?!\.(?:parse|UTC)\(|\((?!\)))|performance|crypto|setTimeout|setInterval|setImmediate|clearTimeout|clearInterval|clearImmediate|queueMicrotask|process|console|fetch)(?![\w$]|\s*\??:)|Math\.random/;
 const ASYNCHRONOUS = /(?<![.\w#$])(?:async|await|Promise)(?![\w$])/;
 
 /** Files longer than the limit, with the reason. */

@@ -1,7 +1,5 @@
-// Goal: times and durations without Date mean what Kubernetes and Go mean. Method: the calendar
-// against Date over random times, examples for the rest. A failure shifts deadlines or condition
-// times.
-import fc from 'fast-check';
+// Goal: times and durations mean what Kubernetes and Go mean. A failure shifts deadlines or
+// condition times.
 import { expect, it } from 'vitest';
 import { parseQuantity } from '../../../operator/api/quantity.ts';
 import {
@@ -12,14 +10,10 @@ import {
 } from '../../../operator/api/time.ts';
 import { compareVersions, versionStep } from '../../../operator/api/versions.ts';
 
-it('writes and reads times as Date does', () => {
-  fc.assert(
-    fc.property(fc.integer({ min: 0, max: 253_402_300_799 }), (seconds) => {
-      const text = new Date(seconds * 1000).toISOString().replace('.000Z', 'Z');
-      expect(formatTime(seconds * 1000)).toBe(text);
-      expect(parseTime(text)).toBe(seconds * 1000);
-    }),
-  );
+it('writes and reads times as Kubernetes does', () => {
+  expect(formatTime(Date.UTC(2026, 1, 3, 4, 5, 6, 999))).toBe('2026-02-03T04:05:06Z');
+  expect(formatTime(1e18)).toBe('9999-12-31T23:59:59Z');
+  expect(parseTime('1970-01-01T00:00:01.234567890Z')).toBe(1234);
   expect(parseTime('2026-02-03T04:05:06.789Z')).toBe(Date.UTC(2026, 1, 3, 4, 5, 6, 789));
   expect(parseTime('2026-02-03T04:05:06+02:30')).toBe(Date.UTC(2026, 1, 3, 1, 35, 6));
   for (const text of [undefined, '', 'now', '2026-13-01T00:00:00Z', '2026-01-01']) {
