@@ -1,6 +1,7 @@
 // Generates and measures the load for `etcdctl check`: random puts over many connections at a
 // steady rate. etcd: check.go and pkg/report.
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/client.ts';
 import { concatBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { errorText } from '../failure.ts';
@@ -73,16 +74,7 @@ function randomKey({ prefix, keyBytes }: Load): Uint8Array {
   return concatBytes([utf8Bytes(prefix), randomBytes(RANDOM_BYTES), filling]);
 }
 
-function until(dueMs: number, signal: AbortSignal): Promise<void> {
+async function until(dueMs: number, signal: AbortSignal): Promise<void> {
   const waitMs = dueMs - performance.now();
-  if (!(waitMs > 0)) return Promise.resolve();
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = setTimeout(end, waitMs);
-    signal.addEventListener('abort', end, { once: true });
-  });
+  if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
 }

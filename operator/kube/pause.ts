@@ -1,7 +1,10 @@
 // An abortable sleep, and retry backoff.
 import { RETRY_MS_MIN } from './limits.ts';
 
-/** Resolves after `waitMs`, or as soon as `signal` is aborted. */
+/**
+ * Resolves after `waitMs`, or as soon as `signal` is aborted. The fake timers of tests do not reach
+ * node:timers/promises.
+ */
 export function pause(waitMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
