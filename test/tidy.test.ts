@@ -183,6 +183,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@opentelemetry/sdk-trace-base': ['server/tracing'],
   '@kubernetes/client-node': ['operator/kube', 'test'],
   'pprof-format': ['server/http'],
+  'lru-cache': ['server/proxy'],
   croner: ['operator/controller'],
   '@peculiar/asn1-schema': ['operator/certificates'],
   '@peculiar/asn1-x509': ['operator/certificates'],

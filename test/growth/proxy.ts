@@ -121,10 +121,13 @@ export const PROXY_AXES: readonly Axis[] = [
     name: `calls in a proxy for a write, by the ${state} reads`,
     n: 200,
     cost: (n: number) => {
-      const cache = new RangeCache({ entriesMax: n, bytesMax: 1e9, ageMsMax: 1000 });
+      const cache = new RangeCache(
+        { entriesMax: n, bytesMax: 1e9, ageMsMax: 1000 },
+        { monotonicMs: () => 1 },
+      );
       for (let i = 0; i < n; i++) {
         const read = cache.begin(createRangeRequest(rangeOf(`${i}/`, i % 2 === 0)), '');
-        if (state === 'cached') cache.end(read, EMPTY_BYTES, 0);
+        if (state === 'cached') cache.end(read, EMPTY_BYTES);
       }
       return proxyCalls(() => {
         for (let i = 0; i < 100; i++) cache.invalidate(rangeOf(`${i}-`, i % 2 === 0));
