@@ -184,6 +184,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@kubernetes/client-node': ['operator/kube', 'test'],
   'pprof-format': ['server/http'],
   'lru-cache': ['server/proxy'],
+  '@flatten-js/interval-tree': ['server/proxy'],
   croner: ['operator/controller'],
   '@peculiar/asn1-schema': ['operator/certificates'],
   '@peculiar/asn1-x509': ['operator/certificates'],

@@ -166,7 +166,7 @@ function rangeOf(text: string, isPrefix: boolean) {
   return { key: Buffer.from(text), rangeEnd: Buffer.from(isPrefix ? `${text}~` : '') };
 }
 
-/** How often V8 sees any function of the proxy called during `run`. */
+/** How often V8 sees any function of the proxy or its libraries called during `run`. */
 async function proxyCalls(run: () => unknown): Promise<number> {
   const session = new Session();
   session.connect();
@@ -177,7 +177,7 @@ async function proxyCalls(run: () => unknown): Promise<number> {
     const { result } = await session.post('Profiler.takePreciseCoverage');
     await session.post('Profiler.stopPreciseCoverage');
     return result
-      .filter(({ url }) => url.includes('/server/proxy/grpc/'))
+      .filter(({ url }) => /server\/proxy\/grpc|interval-tree|lru-cache/.test(url))
       .flatMap(({ functions }) => functions)
       .reduce((sum, { ranges }) => sum + ranges[0].count, 0);
   } finally {
