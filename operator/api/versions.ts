@@ -3,20 +3,17 @@
 // newer minor, and interoperate only with adjacent minors.
 
 import { RELEASE } from '../../lib/base/release.ts';
-
-export interface Version {
-  readonly major: number;
-  readonly minor: number;
-  readonly patch: number;
-}
+import {
+  compareVersions as compareParsed,
+  maybeParseVersion,
+  type Version,
+} from '../../lib/base/version.ts';
 
 export const VERSION_PATTERN = '^[0-9]+\\.[0-9]+\\.[0-9]+(-[0-9A-Za-z.-]+)?$';
 
 /** "3.7.2", "v3.7.2" or "3.7.2-alpha.0" (what follows the patch is ignored). */
 export function parseVersion(text: string): Version | undefined {
-  const match = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})(?:[-+].*)?$/.exec(text);
-  if (match === null) return undefined;
-  return { major: Number(match[1]), minor: Number(match[2]), patch: Number(match[3]) };
+  return maybeParseVersion(text.replace(/^v|[-+].*$/g, ''));
 }
 
 /** Negative when `a` is older. An unparsable version counts as the oldest. */
@@ -25,7 +22,7 @@ export function compareVersions(a: string, b: string): number {
   if (left === undefined || right === undefined) {
     return (left === undefined ? 0 : 1) - (right === undefined ? 0 : 1);
   }
-  return left.major - right.major || left.minor - right.minor || left.patch - right.patch;
+  return compareParsed(left, right);
 }
 
 /** The first minor version that supports downgrades. */

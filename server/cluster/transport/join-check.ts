@@ -7,10 +7,10 @@ import { isIP } from 'node:net';
 import { addressOf } from '../../../lib/base/address.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { compareVersions, maybeParseVersion, type Version } from '../../../lib/base/version.ts';
 import { sleep } from '../../../lib/process/real-timers.ts';
 import { compareMembers, formatId, type Member } from '../member.ts';
 import { RESOLVE_RETRY_MS, RESOLVE_TIMEOUT_MS } from './limits.ts';
-import { compareVersions, maybeParseVersion, type Version } from './semver.ts';
 import type { ServerVersions } from './types.ts';
 
 /** The member must not join; the text is etcd's. */

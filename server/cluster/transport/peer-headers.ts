@@ -3,9 +3,10 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { compareMinor, maybeParseVersion, type Version } from '../../../lib/base/version.ts';
 import type { MemberId } from '../../raft/types.ts';
 import { formatId, maybeParseId } from '../member.ts';
-import { compareMinor, maybeParseVersion, VERSION_UNSAID, type Version } from './semver.ts';
+import { VERSION_UNSAID } from './peer-versions.ts';
 
 /** This member's identity in peer requests. */
 export interface Identity {

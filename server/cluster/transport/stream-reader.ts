@@ -11,6 +11,7 @@
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { utf8Text } from '../../../lib/base/bytes.ts';
+import { compareMinor, maybeParseVersion } from '../../../lib/base/version.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Message } from '../../raft/types.ts';
@@ -28,8 +29,8 @@ import {
   readVersion,
   requestHeaders,
 } from './peer-headers.ts';
+import { hasStreams } from './peer-versions.ts';
 import { ProtocolError } from './protocol-error.ts';
-import { compareMinor, hasStreams, maybeParseVersion } from './semver.ts';
 import { STREAM_NAMES, STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
 
 /** How a stream ended. */

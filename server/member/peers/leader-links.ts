@@ -1,6 +1,7 @@
 // Requests to the leader and to the other members outside of Raft.
 
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { maybeParseVersion, minorVersion } from '../../../lib/base/version.ts';
 import {
   fetchVersions,
   leaseTimeToLiveViaPeer,
@@ -71,7 +72,6 @@ function answer<T>(
   });
 }
 
-function minorOf(version: string | undefined): string | undefined {
-  const match = /^(\d+)\.(\d+)\./.exec(version ?? '');
-  return match === null ? undefined : `${match[1]}.${match[2]}.0`;
+function minorOf(version: string = ''): string | undefined {
+  return maybeParseVersion(version) && minorVersion(version);
 }
