@@ -4,11 +4,11 @@
 
 import { crc32c } from '../../lib/base/crc32c.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import { isTombstoneKey } from '../../lib/base/revision-key.ts';
 import { processBudget } from '../../lib/process/memory-tuning.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { HASHED_KEY_BYTES, HASHED_KEYS_FRACTION, HASHED_PARTS_MAX } from './limits.ts';
 import {
-  isTombstone,
   KEY_BUCKET,
   META_BUCKET,
   MetaKey,
@@ -44,7 +44,7 @@ export function hashKv(
     const main = mainRevision(key);
     if (main > hashRevision) continue;
     if (kept?.[place] === 0) continue;
-    if (main === compactRevision && isTombstone(key)) continue;
+    if (main === compactRevision && isTombstoneKey(key)) continue;
     hash = crc32c(crc32c(hash, key), value);
   }
   return { hash, hashRevision, compactRevision };
@@ -118,7 +118,7 @@ function newestPlaces(
     const owner = ownerOf(value);
     if (divisor > 1 && digestOf(owner) % divisor !== rest) continue;
     const before = newest.size;
-    if (isTombstone(key)) newest.delete(owner);
+    if (isTombstoneKey(key)) newest.delete(owner);
     else newest.set(owner, place);
     sizeBytes += (newest.size - before) * (owner.length + HASHED_KEY_BYTES);
     if (sizeBytes > keyBytesMax && divisor < HASHED_PARTS_MAX) return undefined;

@@ -1,6 +1,14 @@
 // Parses records of the "key" bucket: revision, tombstone mark and key. The file is untrusted, so
 // malformed records are rejected. etcd: server/storage/mvcc/revision.go.
+
 import { equalBytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import {
+  CONSISTENT_INDEX,
+  hasRevisionForm,
+  mainOf,
+  RevisionKeyScratch,
+  TOMBSTONE_KEY_BYTES,
+} from '../../lib/base/revision-key.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
@@ -18,7 +26,7 @@ export const MetaKey: Readonly<
   finishedCompact: utf8Bytes('finishedCompactRev'),
   scheduledCompact: utf8Bytes('scheduledCompactRev'),
   storageVersion: utf8Bytes('storageVersion'),
-  consistentIndex: utf8Bytes('consistent_index'),
+  consistentIndex: utf8Bytes(CONSISTENT_INDEX),
   term: utf8Bytes('term'),
 };
 
@@ -27,31 +35,17 @@ export function isCompactionMark(key: Uint8Array): boolean {
   return equalBytes(key, MetaKey.scheduledCompact) || equalBytes(key, MetaKey.finishedCompact);
 }
 
-const PLAIN_BYTES = 17;
-const TOMBSTONE_BYTES = 18;
-const SEPARATOR_AT = 8;
-const SEPARATOR = 0x5f;
-
 /** Throws ExitError for a malformed revision key. */
 export function mainRevision(key: Uint8Array): number {
-  const fits = key.length === PLAIN_BYTES || key.length === TOMBSTONE_BYTES;
-  const main = fits && key[SEPARATOR_AT] === SEPARATOR ? readU64(key, 0) : Number.NaN;
-  if (Number.isSafeInteger(main)) return main;
+  const fits = hasRevisionForm(key) && key.length <= TOMBSTONE_KEY_BYTES;
+  if (fits && Number.isSafeInteger(mainOf(key))) return mainOf(key);
   const shown = Buffer.from(key).toString('hex');
   throw new ExitError(Exit.error, `cannot parse revision key: ${shown}`);
 }
 
-export function isTombstone(key: Uint8Array): boolean {
-  return key.length === TOMBSTONE_BYTES;
-}
-
 /** The key of {main, 0}. */
 export function revisionKey(main: number): Uint8Array {
-  const key = new Uint8Array(PLAIN_BYTES);
-  const view = new DataView(key.buffer);
-  view.setBigUint64(0, BigInt(main));
-  key[SEPARATOR_AT] = SEPARATOR;
-  return key;
+  return new RevisionKeyScratch().encode(main, 0, false).slice();
 }
 
 /** The record's key as a comparable string. Throws ExitError for a malformed record. */

@@ -1,9 +1,10 @@
 // Computes the output of `etcdutl snapshot status`. etcd: etcdutl/snapshot/v3_snapshot.go.
+
 import { equalBytes, utf8Text } from '../../lib/base/bytes.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
+import { isTombstoneKey } from '../../lib/base/revision-key.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import {
-  isTombstone,
   KEY_BUCKET,
   META_BUCKET,
   MetaKey,
@@ -36,7 +37,7 @@ export function snapshotStatus(reader: BboltReader): SnapshotStatus {
       hash = crc32c(crc32c(hash, key), value);
       if (!isKeys) continue;
       revision = mainRevision(key);
-      if (isTombstone(key)) keys.delete(ownerOf(value));
+      if (isTombstoneKey(key)) keys.delete(ownerOf(value));
       else keys.add(ownerOf(value));
     }
   }

@@ -2,6 +2,9 @@
 // revision (8 bytes, big endian), and a trailing 't' for a deletion. Byte order is revision order.
 // etcd: server/storage/mvcc/revision.go.
 
+/** The key in the bucket "meta" of the index of the last applied entry. */
+export const CONSISTENT_INDEX = 'consistent_index';
+
 export const REVISION_KEY_BYTES = 17;
 export const TOMBSTONE_KEY_BYTES = 18;
 

@@ -7,6 +7,7 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { CONSISTENT_INDEX } from '../../lib/base/revision-key.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ApplyJob } from '../apply/apply-job.ts';
@@ -44,7 +45,7 @@ interface BegunEntry {
   readonly proposal: Proposal | undefined;
 }
 
-const CONSISTENT_INDEX_KEY = utf8Bytes('consistent_index');
+const CONSISTENT_INDEX_KEY = utf8Bytes(CONSISTENT_INDEX);
 const TERM_KEY = utf8Bytes('term');
 
 export class EntryApplier {

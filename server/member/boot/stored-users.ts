@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import type { MetaBucket } from '../../../lib/base/backend.ts';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { CONSISTENT_INDEX } from '../../../lib/base/revision-key.ts';
 import { decodeCommand } from '../../apply/command.ts';
 import { decodeUser } from '../../auth/auth-record.ts';
 import { ROOT } from '../../auth/auth-store.ts';
@@ -96,7 +97,7 @@ function storedOf(pairsOf: (bucket: MetaBucket) => readonly Pair[], hasKeys: boo
   const rootRoles = root && decodeUser(root).roles;
   const authRevision = Math.max(1, indexOf(get('auth', 'authRevision')));
   return {
-    index: indexOf(get('meta', 'consistent_index')),
+    index: indexOf(get('meta', CONSISTENT_INDEX)),
     isEnabled: get('auth', 'authEnabled')?.[0] === 1,
     isUsed: !isUnused({
       hasKeys,

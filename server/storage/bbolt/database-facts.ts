@@ -1,5 +1,7 @@
 // Reads an etcd database's consistent index, members and cluster version.
+
 import { equalBytes, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { CONSISTENT_INDEX } from '../../../lib/base/revision-key.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { BboltReader } from './bbolt-reader.ts';
 import { BboltError } from './page.ts';
@@ -27,7 +29,7 @@ export function readDatabaseFacts(path: string): DatabaseFacts | undefined {
       reader.pairs(utf8Bytes(bucket)).next().done === true;
     const version = get('cluster', 'clusterVersion');
     return {
-      index: indexOf(get('meta', 'consistent_index')),
+      index: indexOf(get('meta', CONSISTENT_INDEX)),
       memberIds: [...reader.pairs(utf8Bytes('members'))].map(([id]) => utf8Text(id)),
       clusterVersion: version === undefined ? undefined : utf8Text(version),
       sizeBytes: file.sizeBytes(),

@@ -3,6 +3,7 @@
 
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import { crc32c } from '../../../../lib/base/crc32c.ts';
+import { CONSISTENT_INDEX } from '../../../../lib/base/revision-key.ts';
 import { type BackendView, BUCKET_NAMES } from './view.ts';
 
 /** A store that can be read as a whole; see RocksBackend. */
@@ -14,7 +15,7 @@ export interface ViewedStore {
 /** Keys of the meta bucket that members with equal data may differ in. */
 const IGNORED_META_KEYS: ReadonlySet<string> = new Set([
   'term',
-  'consistent_index',
+  CONSISTENT_INDEX,
   'storageVersion',
 ]);
 

@@ -4,6 +4,7 @@ import { rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
+import { CONSISTENT_INDEX } from '../../../../lib/base/revision-key.ts';
 import type { BlockDirectory } from '../../blocks/block-directory.ts';
 import { BackendView } from '../bulk/view.ts';
 import { damageOf, StoreOpenError } from '../errors.ts';
@@ -49,7 +50,7 @@ interface Losses {
   readonly dropped: DroppedTable[];
 }
 
-const INDEX_KEY = utf8Bytes('consistent_index');
+const INDEX_KEY = utf8Bytes(CONSISTENT_INDEX);
 
 /** Throws StoreOpenError while the member runs, and whatever RocksDB cannot be helped past. */
 export async function salvageStore(options: StoppedStoreOptions): Promise<SalvagedStore> {
