@@ -8,6 +8,7 @@ import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
+import { PlaceQueue } from '../../lib/base/semaphore.ts';
 import { diskSpaceOf } from '../../lib/process/disk-space.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import { scratchBytes, storeRoom } from './disk-room.ts';
@@ -26,7 +27,6 @@ import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
 import { exportSnapshot } from './rocks/snapshots/snapshot-file.ts';
 import { SnapshotReader } from './rocks/snapshots/snapshot-thread.ts';
-import { PlaceQueue } from './semaphore.ts';
 
 /** An export that is ready to be read. */
 export interface SnapshotBytes {

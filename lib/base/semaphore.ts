@@ -1,6 +1,6 @@
 // A semaphore with a bounded FIFO queue.
 
-import { EtcdError } from '../../lib/base/errors.ts';
+import { EtcdError } from './errors.ts';
 
 /** Releases the slot. Safe to call twice. */
 export type ReleasePlace = () => void;
@@ -20,9 +20,9 @@ export class PlaceQueue {
    * Resolves once a slot is free. Rejects with the signal's reason, or with tooManyRequests if the
    * queue is full.
    */
-  take(signal: AbortSignal): Promise<ReleasePlace> {
+  take(signal?: AbortSignal): Promise<ReleasePlace> {
     return new Promise((resolve, reject) => {
-      if (signal.aborted) {
+      if (signal?.aborted) {
         reject(signal.reason);
       } else if (this.#freeCount > 0) {
         this.#freeCount--;
@@ -32,13 +32,13 @@ export class PlaceQueue {
       } else {
         const leave = (): void => {
           this.#waiting.delete(enter);
-          reject(signal.reason);
+          reject(signal?.reason);
         };
         const enter = (): void => {
-          signal.removeEventListener('abort', leave);
+          signal?.removeEventListener('abort', leave);
           resolve(this.#place());
         };
-        signal.addEventListener('abort', leave, { once: true });
+        signal?.addEventListener('abort', leave, { once: true });
         this.#waiting.add(enter);
       }
     });

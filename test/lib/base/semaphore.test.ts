@@ -2,7 +2,7 @@
 // or is sent away costs none. Method: promises that are looked at turn by turn. A failure means a
 // disk full of exports, or a place lost for good.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { PlaceQueue, type ReleasePlace } from '../../../server/storage/semaphore.ts';
+import { PlaceQueue, type ReleasePlace } from '../../../lib/base/semaphore.ts';
 
 const PLACES = 2;
 const WAITING_MAX = 3;
