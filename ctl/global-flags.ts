@@ -5,6 +5,7 @@ import type { EtcdClient } from '../client/client.ts';
 import type { DialFailure } from '../client/dial-failure.ts';
 import { readTlsFiles, type TlsOptions } from '../client/tls.ts';
 import type { Credentials } from '../client/token.ts';
+import { variableOf } from '../lib/base/flag-variable.ts';
 import { messageOf } from '../lib/base/message-of.ts';
 import { shownValue } from '../lib/base/safe-text.ts';
 import type { Invocation } from '../lib/command-line/command.ts';
@@ -98,7 +99,7 @@ export function applyEnvironment(invocation: Invocation): void {
   });
   if (!flags.bool('debug')) return;
   for (const name of inherited) {
-    const variable = `ETCDCTL_${name.toUpperCase().replaceAll('-', '_')}`;
+    const variable = variableOf('ETCDCTL', name);
     const value = flags.shown(name);
     writeError(`${variable}=${value && shownValue(name, value)}\n`);
   }

@@ -2,6 +2,7 @@
 // command line is a conflict, and other variables with the prefix are logged. etcd:
 // pkg/flags/flag.go; the lines are its logger's.
 
+import { variableOf } from '../base/flag-variable.ts';
 import { variableFields } from '../base/nearest-word.ts';
 import { markedVariable } from '../base/pasted.ts';
 import { Exit, SilentExit } from './exit-error.ts';
@@ -41,10 +42,6 @@ export function setFromEnvironment(
   }
   // Check all conflicts before setting any flag, since setting one marks it as changed.
   for (const [variable, name] of byVariable) setQuietly(flags, name, environment[variable]);
-}
-
-export function variableOf(prefix: string, flag: string): string {
-  return `${prefix}_${flag.toUpperCase().replaceAll('-', '_')}`;
 }
 
 function setQuietly(flags: FlagSet, name: string, value: string | undefined): void {

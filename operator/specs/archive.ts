@@ -1,6 +1,7 @@
 // Configures the log archive of members through environment variables and mounted Secrets. Flags
 // are avoided because etcd's own image rejects unknown flags but ignores unknown variables. The
 // Secrets are optional and may appear or change later, so they never block a member.
+import { environmentName } from '../../lib/base/flag-variable.ts';
 import type { EnvVar, PassedOn } from '../api/kube-objects.ts';
 import { objectStoreOf, type Setting } from './bucket-access.ts';
 import type { ClusterContext } from './context.ts';
@@ -52,7 +53,7 @@ export function archiveEnv({ spec: { archive } }: ClusterContext): readonly EnvV
     ['verify', verify],
   ];
   return settings.flatMap(([flag, value]) => {
-    const name = `ETCD_ARCHIVE_${flag.toUpperCase().replaceAll('-', '_')}`;
+    const name = environmentName(`archive-${flag}`);
     return value === undefined ? [] : [{ name, value: String(value) }];
   });
 }

@@ -1,6 +1,7 @@
 // Passes the settings of a shared cluster to members, as environment variables: etcd's own image
 // ignores those, and would not start with flags that it does not know.
 
+import { environmentName } from '../../lib/base/flag-variable.ts';
 import { canonicalJson } from '../api/hash.ts';
 import type { EnvVar } from '../api/kube-objects.ts';
 import type { StringMap } from '../api/meta.ts';
@@ -36,14 +37,12 @@ export function settingsAsEnv(
   settings: StringMap,
 ): readonly EnvVar[] {
   const given = [
-    ...(spec.options.extraArgs ?? []).map((arg) => variableOf(arg.slice(2).split('=')[0] ?? '')),
+    ...(spec.options.extraArgs ?? []).map((arg) =>
+      environmentName(arg.slice(2).split('=')[0] ?? ''),
+    ),
     ...(spec.pod.env ?? []).map(({ name }) => name),
   ];
   return Object.entries(settings)
-    .map(([flag, value]) => ({ name: variableOf(flag), value }))
+    .map(([flag, value]) => ({ name: environmentName(flag), value }))
     .filter(({ name }) => !given.includes(name));
-}
-
-function variableOf(flag: string): string {
-  return `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
 }

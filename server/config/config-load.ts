@@ -2,6 +2,7 @@
 // with etcd's precedence, exit codes and output. It does no I/O: files and the machine's address
 // come from LoadSources.
 
+import { environmentName } from '../../lib/base/flag-variable.ts';
 import { shorten } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
 import { pastedValueProblem } from '../../lib/base/pasted.ts';
@@ -12,7 +13,7 @@ import { ConfigError, infoNote, type LogNote } from './config-error.ts';
 import { parseConfigFile } from './config-file.ts';
 import { checkSlips, noteArchiveSlips } from './config-warnings.ts';
 import { type Environment, readBitnamiSettings, readEnvironment, variablesOf } from './env.ts';
-import { environmentName, FlagValues } from './flag-values.ts';
+import { FlagValues } from './flag-values.ts';
 import { type CommandLine, parseCommandLine } from './flags.ts';
 import type { GivenSettings, IgnoredSetting } from './given-settings.ts';
 import { refuseLostProtections } from './lost-protections.ts';

@@ -2,18 +2,13 @@
 // both a flag and its variable is an error. etcd: pkg/flags/flag.go. Gets the variables as an
 // object; only main.ts touches process.env.
 
+import { environmentName } from '../../lib/base/flag-variable.ts';
 import { variableFields } from '../../lib/base/nearest-word.ts';
 import { markedVariable } from '../../lib/base/pasted.ts';
 import { shownValue } from '../../lib/base/safe-text.ts';
 import type { BitnamiSettings } from './config.ts';
 import { ConfigError, infoNote, type LogNote, warnNote } from './config-error.ts';
-import {
-  environmentName,
-  FLAGS,
-  type FlagValue,
-  FlagValueError,
-  parseGivenValue,
-} from './flag-values.ts';
+import { FLAGS, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
 import type { IgnoredSetting } from './given-settings.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
 

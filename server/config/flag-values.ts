@@ -47,11 +47,6 @@ export function flagsOf(rows: readonly FlagRow[]): ReadonlyMap<string, Flag> {
 /** Every flag of a member, file-only ones included. */
 export const FLAGS: ReadonlyMap<string, Flag> = flagsOf(FLAG_GROUPS.flatMap((group) => group.rows));
 
-/** ETCD_LISTEN_PEER_URLS for listen-peer-urls. */
-export function environmentName(flagName: string): string {
-  return `ETCD_${flagName.toUpperCase().replaceAll('-', '_')}`;
-}
-
 /** Like parseFlagValue, but first checks user input for copy-and-paste damage. */
 export function parseGivenValue(flag: Flag, text: string): FlagValue {
   const problem = pastedValueProblem(text, flag.kind === 'path');

@@ -1,10 +1,12 @@
 // Goal: command lines are read as Go's pflag and cobra read them, with their words for mistakes.
 // Method: flag sets and small command trees without any process. A failure means that a command
 // line that works with etcdctl is refused or misread.
+
 import { describe, expect, it } from 'vitest';
+import { variableOf } from '../../lib/base/flag-variable.ts';
 import { parseBool, parseInt64, parseUint64 } from '../../lib/base/go-number.ts';
 import { type Command, findCommand, nameOf, suggestions } from '../../lib/command-line/command.ts';
-import { setFromEnvironment, variableOf } from '../../lib/command-line/environment.ts';
+import { setFromEnvironment } from '../../lib/command-line/environment.ts';
 import { FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { unquote, words } from '../../lib/command-line/words.ts';
 

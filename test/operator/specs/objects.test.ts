@@ -3,6 +3,7 @@
 // is refused, restarted or joined in a wrong way.
 
 import { describe, expect, it } from 'vitest';
+import { environmentName } from '../../../lib/base/flag-variable.ts';
 import { RELEASE } from '../../../lib/base/release.ts';
 import { resolveSpec } from '../../../operator/api/defaults.ts';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
@@ -24,7 +25,7 @@ import { buildMemberService } from '../../../operator/specs/member-service.ts';
 import { buildBudget } from '../../../operator/specs/pdb.ts';
 import { buildPod, configHash } from '../../../operator/specs/pod.ts';
 import { buildClaim, NOT_PRUNED } from '../../../operator/specs/pvc.ts';
-import { environmentName, FLAGS } from '../../../server/config/flag-values.ts';
+import { FLAGS } from '../../../server/config/flag-values.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';
 
 function context(spec: EtcdClusterSpec = {}): ClusterContext {

@@ -1,10 +1,12 @@
 // Goal: a slip in a setting never silently deletes data or turns a protection off, and means the
 // same as a flag, a variable and a YAML key. Method: every row of the flag table gets an empty
 // value, a bare number and a wrong unit in each of the three ways, beside settings that protect.
+
 import { assert, describe, expect, it } from 'vitest';
+import { environmentName } from '../../../lib/base/flag-variable.ts';
 import { parseYaml } from '../../../lib/yaml/yaml.ts';
 import { loadConfig } from '../../../server/config/config-load.ts';
-import { environmentName, FLAGS, type Flag } from '../../../server/config/flag-values.ts';
+import { FLAGS, type Flag } from '../../../server/config/flag-values.ts';
 
 const RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';
 const PROTECTED: Record<string, string> = {

@@ -1,9 +1,11 @@
 // Goal: the settings that installers write for etcd 3.5 and 3.6 take effect, in flags, variables
 // and files, or a warning names them. Method: loadConfig with what kubeadm, Talos, Kubespray, RKE2,
 // k3s and Bitnami's image set. A failure means a member that starts without a setting, silently.
+
 import { describe, expect, it } from 'vitest';
+import { environmentName } from '../../../lib/base/flag-variable.ts';
 import { type LoadSources, loadConfig } from '../../../server/config/config-load.ts';
-import { environmentName, FLAGS } from '../../../server/config/flag-values.ts';
+import { FLAGS } from '../../../server/config/flag-values.ts';
 import { ACCEPTED_FLAGS } from '../../../server/config/old-flags.ts';
 
 function load(args: readonly string[], sources: Partial<LoadSources> = {}) {
