@@ -5,6 +5,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { type ClientDuplexStream, type ClientReadableStream, Metadata } from '@grpc/grpc-js';
+import { backoffMs } from '../lib/base/backoff.ts';
 import {
   ERROR_TABLE,
   type EtcdErrorCode,
@@ -320,7 +321,7 @@ export class Caller {
     if (count % members !== 0) return;
     const round = Math.min(count / members - 1, 10);
     const jitter = 1 + RETRY_JITTER_FRACTION * (2 * Math.random() - 1);
-    const waitMs = Math.min(RETRY_WAIT_MS * 2 ** round, RETRY_WAIT_MAX_MS) * jitter;
+    const waitMs = backoffMs(RETRY_WAIT_MS, round, RETRY_WAIT_MAX_MS) * jitter;
     const boundedMs = Math.max(Math.min(waitMs, deadlineMs - Date.now()), 0);
     await wait(boundedMs, undefined, signal === undefined ? {} : { signal }).catch((error) => {
       throw canceled(error);

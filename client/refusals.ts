@@ -2,6 +2,7 @@
 // temporary.
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { backoffMs } from '../lib/base/backoff.ts';
 import { GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
 import { canceled, toCallFailure } from './client-error.ts';
 import { RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
@@ -36,7 +37,7 @@ export async function waitOutRefusal(
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   // Calls that were refused together must not return together.
-  const waitMs = Math.min(RETRY_WAIT_MS * 2 ** count, RETRY_WAIT_MAX_MS) * (0.5 + Math.random());
+  const waitMs = backoffMs(RETRY_WAIT_MS, count, RETRY_WAIT_MAX_MS) * (0.5 + Math.random());
   // A refusal can take a second. A timeout in its place would leave the outcome unknown.
   if (!isRateRefusal(error) || Date.now() + waitMs + RETRY_WAIT_MAX_MS >= deadlineMs) return false;
   await wait(waitMs, undefined, signal === undefined ? {} : { signal }).catch(() => {

@@ -3,6 +3,7 @@
 // failure backoff.
 //
 //    add -> waiting (soonest time wins) -> due -> running -> done -> (waiting again, if added meanwhile)
+import { backoffMs } from '../../lib/base/backoff.ts';
 import { BACKOFF_DOUBLINGS_MAX, BACKOFF_MS_MAX, BACKOFF_MS_MIN } from './limits.ts';
 import type { ControllerClock } from './ports.ts';
 
@@ -91,7 +92,7 @@ export class WorkQueue {
     this.#listener?.failed();
     const failures = this.#failures.get(key) ?? 0;
     this.#failures.set(key, Math.min(failures + 1, BACKOFF_DOUBLINGS_MAX));
-    const delayMs = Math.min(BACKOFF_MS_MIN * 2 ** failures, BACKOFF_MS_MAX);
+    const delayMs = backoffMs(BACKOFF_MS_MIN, failures, BACKOFF_MS_MAX);
     this.addAfter(key, delayMs);
     return delayMs;
   }

@@ -1,4 +1,6 @@
 // An abortable sleep, and retry backoff.
+
+import { backoffMs } from '../../lib/base/backoff.ts';
 import { RETRY_MS_MIN } from './limits.ts';
 
 /**
@@ -23,6 +25,6 @@ export function pause(waitMs: number, signal: AbortSignal): Promise<void> {
 
 /** Exponential backoff up to `mostMs`, with jitter so that clients do not retry simultaneously. */
 export function retryWaitMs(failures: number, mostMs: number): number {
-  const longestMs = Math.min(mostMs, RETRY_MS_MIN * 2 ** (failures - 1));
+  const longestMs = backoffMs(RETRY_MS_MIN, failures - 1, mostMs);
   return Math.round(longestMs * (0.5 + Math.random() / 2));
 }

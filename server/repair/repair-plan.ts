@@ -1,5 +1,6 @@
 // Decides whether a damaged store may be replaced with a peer's, and whose.
 
+import { backoffMs } from '../../lib/base/backoff.ts';
 import type { RepairMode } from '../config/config-disk.ts';
 import {
   COPY_SPACE_FACTOR,
@@ -99,7 +100,7 @@ export function planRepair(
       advice: `the repair needs ${neededBytes} bytes of free disk space, beside that for the log`,
     };
   }
-  const retryMs = Math.min(RETRY_MS_MIN * 2 ** (facts.failures - 1), RETRY_MS_MAX);
+  const retryMs = backoffMs(RETRY_MS_MIN, facts.failures - 1, RETRY_MS_MAX);
   // The wall clock may have been set back.
   if (facts.failures > 0 && Math.abs(facts.nowMs - facts.failedMs) < retryMs) {
     return { kind: 'wait', advice: 'the last repair has failed, and is tried again shortly' };

@@ -1,6 +1,7 @@
 // Moves leadership to a preferred zone. The operator does this itself, not with --leader-priority,
 // because a Pod's flags are fixed before its zone is known, and Go etcd lacks that flag.
 
+import { backoffMs } from '../../../lib/base/backoff.ts';
 import { DEFAULTS } from '../../api/defaults.ts';
 import { formatTime, parseDuration, parseTime } from '../../api/time.ts';
 import { isReliable } from '../view/fitness.ts';
@@ -19,7 +20,7 @@ export function placeLeader(view: ClusterView): Step | undefined {
   if (leader === undefined || transferee === undefined) return undefined;
   const waitMs = parseDuration(spec.leadership?.moveAfter ?? DEFAULTS.leaderMoveAfter);
   if (waitMs === undefined || ageMs(view, since) < waitMs) return undefined;
-  if (ageMs(view, lastMove) < backoffMs(recentMoves)) return undefined;
+  if (ageMs(view, lastMove) < moveWaitMs(recentMoves)) return undefined;
   const step = moveLeader(view, leader, 'Converged', transferee);
   const leadership = { recentMoves: recentMoves + 1, lastMove: formatTime(nowMs) };
   // The cluster stays ready: where its leader runs is only a preference.
@@ -29,7 +30,7 @@ export function placeLeader(view: ClusterView): Step | undefined {
 export function keptLeadership(view: ClusterView): Latches {
   if ((view.spec.leadership?.preferredZones ?? []).length === 0) return {};
   const { recentMoves = 0, lastMove = '' } = view.cluster.status?.leadership ?? {};
-  const isRecent = ageMs(view, lastMove) < backoffMs(recentMoves) + LEADER_BACKOFF_MS_MAX;
+  const isRecent = ageMs(view, lastMove) < moveWaitMs(recentMoves) + LEADER_BACKOFF_MS_MAX;
   const leadership = { ...(isRecent && { recentMoves, lastMove }), ...nextMove(view) };
   return Object.keys(leadership).length === 0 ? {} : { leadership };
 }
@@ -61,8 +62,8 @@ function nextMove(view: ClusterView): Leadership {
     : { message, successor: best.name, since: formatTime(nowMs) };
 }
 
-function backoffMs(moves: number): number {
-  return Math.min(LEADER_BACKOFF_MS_MIN * 2 ** (moves - 1), LEADER_BACKOFF_MS_MAX);
+function moveWaitMs(moves: number): number {
+  return backoffMs(LEADER_BACKOFF_MS_MIN, moves - 1, LEADER_BACKOFF_MS_MAX);
 }
 
 /** Infinite without a time. */

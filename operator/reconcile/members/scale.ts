@@ -1,6 +1,7 @@
 // Scales the cluster to spec.replicas, adding or removing one member at a time. Members are added
 // only when all voters are healthy; earlier concerns handle unhealthy ones.
 
+import { backoffMs } from '../../../lib/base/backoff.ts';
 import { compareFitness } from '../../../lib/base/member-report.ts';
 import { type MemberPlace, memberName } from '../../api/names.ts';
 import { formatDuration, parseTime } from '../../api/time.ts';
@@ -61,9 +62,9 @@ function scaleOut(view: ClusterView): Step | undefined {
       `the member list has a learner that does not belong to this cluster, and etcd allows one: promote it, or run etcdctl member remove ${stranger.id}`,
     );
   }
-  const backoffMs = joinBackoffMs(cluster.status?.joinFailures ?? 0);
-  const waitMs = (parseTime(cluster.status?.lastJoinFailure) ?? 0) + backoffMs - nowMs;
-  if (backoffMs > 0 && waitMs > 0) {
+  const pauseMs = joinBackoffMs(cluster.status?.joinFailures ?? 0);
+  const waitMs = (parseTime(cluster.status?.lastJoinFailure) ?? 0) + pauseMs - nowMs;
+  if (pauseMs > 0 && waitMs > 0) {
     const message = `the last learner failed; retrying in ${formatDuration(waitMs)}`;
     return { actions: [], reason: 'JoinDeadlineExceeded', message, isMoving: false };
   }
@@ -107,7 +108,7 @@ function isUpgradeBySurge(view: ClusterView): boolean {
 
 function joinBackoffMs(failures: number): number {
   if (failures === 0) return 0;
-  return Math.min(JOIN_BACKOFF_MS_MIN * 2 ** (failures - 1), JOIN_BACKOFF_MS_MAX);
+  return backoffMs(JOIN_BACKOFF_MS_MIN, failures - 1, JOIN_BACKOFF_MS_MAX);
 }
 
 /**

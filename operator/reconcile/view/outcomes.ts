@@ -4,6 +4,7 @@
 //    refused             tried again after 1 s, 2 s, 4 s ... 1 min
 //    done, needed again  twice at once, then after 10 s, 20 s ... 5 min
 
+import { backoffMs } from '../../../lib/base/backoff.ts';
 import { fingerprint } from '../../api/hash.ts';
 import {
   ANNOTATION_APPLIED_HASH,
@@ -117,11 +118,11 @@ export function dueAtMs({ attempts, atMs, refusal }: Outcome): number {
   // The controller's own backoff handles an unavailable server.
   if (refusal?.isFinal === false) return atMs;
   if (refusal !== undefined) {
-    return atMs + Math.min(REFUSED_WAIT_MS_MIN * 2 ** (attempts - 1), REFUSED_WAIT_MS_MAX);
+    return atMs + backoffMs(REFUSED_WAIT_MS_MIN, attempts - 1, REFUSED_WAIT_MS_MAX);
   }
   const late = attempts - REPEATS_AT_ONCE;
   if (late <= 0) return atMs;
-  return atMs + Math.min(REPEATED_WAIT_MS_MIN * 2 ** (late - 1), REPEATED_WAIT_MS_MAX);
+  return atMs + backoffMs(REPEATED_WAIT_MS_MIN, late - 1, REPEATED_WAIT_MS_MAX);
 }
 
 /** True if another writer keeps reverting the write. */
