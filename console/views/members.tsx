@@ -126,7 +126,6 @@ function Member({
 }
 
 /** The program and its release, since all releases of etcd-ts report the same version of etcd. */
-function programOf({ report, appliedIndex }: MemberStatus): string {
-  if (report === undefined && appliedIndex === undefined) return 'etcd';
-  return `etcd-ts ${report?.release ?? '≤ 0.4.0'}`;
+function programOf({ report }: MemberStatus): string {
+  return report === undefined ? 'etcd' : `etcd-ts ${report.release}`;
 }

@@ -44,7 +44,7 @@ async function run(invocation: Invocation): Promise<void> {
     } catch (error) {
       isClean = false;
       const isUnknown = error instanceof ClientError && error.status === GrpcStatus.unimplemented;
-      const reason = isUnknown ? 'it needs etcd-ts 0.3.0 or newer' : errorText(error);
+      const reason = isUnknown ? 'it needs a member that runs etcd-ts' : errorText(error);
       writeError(`Failed to scrub etcd member[${endpoint}]. (${reason})\n`);
     }
   }

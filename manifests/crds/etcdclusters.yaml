@@ -5416,9 +5416,7 @@ spec:
                       default: 168h
                     compress:
                       type: boolean
-                      description: >-
-                        Compresses the archive with gzip, before any encryption. Releases before
-                        0.4.0 cannot read it.
+                      description: Compresses the archive with gzip, before any encryption.
                     verify:
                       type: boolean
                       description: >-

@@ -46,9 +46,7 @@ export const ARCHIVE_SCHEMA: Schema = record(
       maxLength: 16,
       default: DEFAULTS.archiveRetention,
     }),
-    compress: flag(
-      'Compresses the archive with gzip, before any encryption. Releases before 0.4.0 cannot read it.',
-    ),
+    compress: flag('Compresses the archive with gzip, before any encryption.'),
     verify: flag(
       'Verify each base, and every 6 hours the log after it, by restoring them in a separate process of the leader and comparing HashKV.',
       { default: true },

@@ -255,7 +255,7 @@ export const CONDITION_REASONS = {
   BaseNotVerified:
     'The leader could not restore the newest base and the log after it as a test; its log says why. After damage it writes a new base by itself. If disk space or memory is short, raise storage.size or the memory limit, or set archive.verify to false.',
   ArchiveNotSupported:
-    'The image of the leader writes no archive, or does not encrypt it: only that of etcd-ts does, and encrypts from 0.3.0 on. Change spec.image, or remove spec.archive and use an EtcdBackupSchedule.',
+    'The image of the leader writes no archive, or does not encrypt it: only that of etcd-ts does. Change spec.image, or remove spec.archive and use an EtcdBackupSchedule.',
 } as const;
 export type ConditionReason = keyof typeof CONDITION_REASONS;
 

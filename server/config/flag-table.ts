@@ -710,12 +710,7 @@ const ARCHIVE: readonly FlagRow[] = [
     '168h0m0s',
     'How far back the archive can restore (0: nothing is deleted).',
   ],
-  [
-    'archive-compress',
-    'bool',
-    'false',
-    'Compress the archive with gzip, before any encryption. Releases before 0.4.0 cannot read it.',
-  ],
+  ['archive-compress', 'bool', 'false', 'Compress the archive with gzip, before any encryption.'],
   [
     'archive-verify',
     'bool',

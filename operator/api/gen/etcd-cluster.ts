@@ -309,7 +309,7 @@ export interface EtcdClusterSpec {
     readonly interval?: string;
     /** How far back a moment can be restored; 0s deletes nothing. */
     readonly retention?: string;
-    /** Compresses the archive with gzip, before any encryption. Releases before 0.4.0 cannot read it. */
+    /** Compresses the archive with gzip, before any encryption. */
     readonly compress?: boolean;
     /** Verify each base, and every 6 hours the log after it, by restoring them in a separate process of the leader and comparing HashKV. */
     readonly verify?: boolean;
