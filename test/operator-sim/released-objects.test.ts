@@ -2,19 +2,17 @@
 // objects that each release's planner wrote for three members in this model, with seed 1. They take
 // the place of today's, and the cluster settles. A failure means members or volumes that an
 // upgrade of the operator would replace.
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
 import { RELEASE } from '../../lib/base/release.ts';
+import { releasedResources } from '../support/format-fixtures.ts';
 import { settle } from './history.ts';
 import { World } from './world.ts';
 
 const KINDS = ['members', 'pods', 'claims', 'services'] as const;
 
 /** With the names and UIDs that the model knows its nodes and disks by: they depend on counters. */
-function objectsFor({ api }: World, format: number) {
-  const file = new URL(`../fixtures/formats/${format}-resources.json`, import.meta.url);
-  const text = readFileSync(file, 'utf8');
+function objectsFor({ api }: World, text: string) {
   const renamed = new Map<string, string | undefined>();
   for (const kind of ['members', 'pods', 'claims'] as const) {
     for (const [index, { metadata }] of [...api[kind].values()].entries()) {
@@ -26,13 +24,13 @@ function objectsFor({ api }: World, format: number) {
     .running;
 }
 
-it.each([1, 2, 3])(
-  'format %i: keeps members, volumes and ID, and rolls to this release',
-  (format) => {
+it.each(releasedResources())(
+  '%s: keeps members, volumes and ID, and rolls to this release',
+  (_, text) => {
     const world = new World({ replicas: 3 }, new Prng(1));
     settle(world, []);
     const { api } = world;
-    const running = objectsFor(world, format);
+    const running = objectsFor(world, text);
     api.cluster = running.cluster;
     for (const kind of KINDS) {
       for (const object of running[kind]) api[kind].set(object.metadata.name, object);

@@ -8,7 +8,9 @@ import type { CustomResourceDefinition } from '../../../operator/api/crd.ts';
 import { checkSchema, type Schema } from '../../../operator/api/schema.ts';
 import { validateCluster } from '../../../operator/api/validation.ts';
 import { decodeCluster, decodeMember } from '../../../operator/kube/decode.ts';
+import { PREVIOUS_RELEASE } from '../../../operator/kubectl/added-fields.ts';
 import { exampleCluster, STORED_SPECS } from '../../support/cluster-examples.ts';
+import { releasedResources } from '../../support/format-fixtures.ts';
 
 const FOLDER = new URL('../../../manifests/crds/', import.meta.url);
 const SCHEMAS = new Map(
@@ -35,9 +37,12 @@ it.each(STORED_SPECS)('a stored spec is read whole, and is valid: %j', (spec) =>
   expect(validateCluster(exampleCluster(spec))).toEqual([]);
 });
 
-it.each([1, 2, 3])('the resources of format %i are read whole, and are valid', (format) => {
-  const file = new URL(`../../fixtures/formats/${format}-resources.json`, import.meta.url);
-  const { running, samples } = JSON.parse(readFileSync(file, 'utf8'));
+it('has the resources of the previous release', () => {
+  expect(releasedResources().map(([release]) => release)).toContain(PREVIOUS_RELEASE);
+});
+
+it.each(releasedResources())('the resources of %s are read whole, and are valid', (_, text) => {
+  const { running, samples } = JSON.parse(text);
   expect(samples.length).toBeGreaterThan(4);
   for (const { kind, spec, status } of [running.cluster, ...running.members, ...samples]) {
     const stored = status === undefined ? { spec } : { spec, status };
