@@ -12,15 +12,18 @@ import { CUT_OFF_ELECTION_TIMEOUTS, LEADERLESS_PEER_ELECTION_TIMEOUTS } from './
 export interface LeaderAbsence {
   /** When the period began, on the monotonic clock. */
   readonly sinceMs: number;
+  /** The period has lasted longer than an election. */
+  readonly isLong: boolean;
   /**
-   * The period has lasted longer than an election, and the other members may have a leader. False
-   * while the quorum is known to be lost, since no member could serve a client then.
+   * The period is long, and the other members may have a leader. False while the quorum is known to
+   * be lost, since no member could serve a client then.
    */
   readonly isCutOff: boolean;
 }
 
 interface TrackedAbsence extends LeaderAbsence {
   ticks: number;
+  isLong: boolean;
   isCutOff: boolean;
   /** The tick at which each peer was last seen to be down or without a leader. */
   readonly leaderlessPeers: Map<MemberId, number>;
@@ -54,11 +57,12 @@ export class LeaderContact {
       this.#absence ??= {
         sinceMs: clock.monotonicMs(),
         ticks: 0,
+        isLong: false,
         isCutOff: false,
         leaderlessPeers: new Map(),
       };
     } else if (this.#absence !== undefined) {
-      if (this.#absence.ticks >= this.#cutOffTicks) logger.info('in contact with a leader again');
+      if (this.#absence.isLong) logger.info('in contact with a leader again');
       this.#absence = undefined;
     }
     return this.#absence;
@@ -82,7 +86,8 @@ export class LeaderContact {
     this.absence();
     const absence = this.#absence;
     if (absence === undefined || ++absence.ticks < this.#cutOffTicks) return;
-    if (absence.ticks === this.#cutOffTicks) {
+    if (!absence.isLong) {
+      absence.isLong = true;
       this.#deps.logger.warn('no contact with a leader; this member is cut off, or quorum is lost');
     }
     const wasCutOff = absence.isCutOff;

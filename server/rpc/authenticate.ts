@@ -1,6 +1,7 @@
 // Handles logins. The password is verified locally, and the token is replicated so that every
 // member learns it. etcd: server/etcdserver/v3_server.go Authenticate.
 
+import { createHash } from 'node:crypto';
 import { EtcdError, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -12,12 +13,12 @@ import type { AuthResult } from '../apply/result.ts';
 import type { Identity, PasswordSource, StoredPassword } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { CallAccess } from './access.ts';
-import type { UnaryCall } from './grpc/types.ts';
+import type { GrpcPeer, UnaryCall } from './grpc/types.ts';
 import { LOGIN_TRIES_MAX, PASSWORD_WORK_FRACTION } from './limits.ts';
-import { isClientV3, LOGIN_ENDING } from './redirects.ts';
+import { isClientV3 } from './redirects.ts';
+import { LOGIN_ENDING, type RepeatedCalls } from './repeated-calls.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
-import type { StrandedLogins } from './stranded-logins.ts';
 
 /** The client of a password job. Clients with the same name share a queue. */
 export interface PasswordClient {
@@ -57,13 +58,16 @@ export interface AuthenticateDeps {
   readonly users: PasswordSource;
   readonly tokens: TokenIssuer;
   readonly logger: Logger;
-  readonly stranded?: StrandedLogins;
+  readonly repeated?: RepeatedCalls;
 }
+
+/** A digest of each connection's last kept login, which clientv3 repeats with every redirect. */
+const KEPT_LOGINS: WeakMap<GrpcPeer, string> = new WeakMap();
 
 export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
   const { name, password } = decodeAuthenticateRequest(call.message);
   const login = new LoginCall(deps, call, name, password);
-  if (isClientV3(call) && endsStranded(deps, call, login)) return;
+  if (deps.repeated?.addLogin(call, () => login.answerHere()) === true) return;
   deps.proposer.readIndex({
     caller: call,
     // etcd: read.go waits for a lagging member without a timeout.
@@ -73,21 +77,6 @@ export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
       else failLogin(call, error);
     },
   });
-}
-
-/**
- * clientv3 logs in before each stream, so the login of a stranded client may be that of a watch,
- * which should outlast the outage, or that of `KeepAliveOnce`, which must fail. Leaving the client
- * its token lets the stream open and get its own outcome. If the token has expired, the login fails
- * as on etcd where a lease may depend on that.
- */
-function endsStranded({ stranded }: AuthenticateDeps, call: UnaryCall, login: LoginCall): boolean {
-  stranded?.noteLogin(call);
-  if (stranded?.isStranded(call) !== true) return false;
-  if (login.keepToken()) return true;
-  if (!stranded.mayHoldLease(call)) return false;
-  failCall(call, new EtcdError('timeout'));
-  return true;
 }
 
 /**
@@ -137,21 +126,40 @@ class LoginCall {
   }
 
   /**
-   * Answers with the token that the call carries, which grants nothing new. Returns false unless
-   * that is a valid token of this user.
+   * Answers without a leader, in a way that grants nothing new: with the token that the call
+   * carries, or that none is needed. Returns false if that is not a valid token of this user.
    */
-  keepToken(): boolean {
+  answerHere(): boolean {
     const { access, tokens, users, passwords, header } = this.#deps;
     const { revision, isEnabled } = access.rules;
-    const token = this.#call.metadata('token') ?? '';
+    const call = this.#call;
+    const token = call.metadata('token');
+    if (token === undefined) {
+      if (!isEnabled) failCall(call, new EtcdError('authNotEnabled'));
+      return !isEnabled;
+    }
     const holder = isEnabled ? tokens.holderOf(token, revision) : undefined;
     if (holder?.name !== this.#name || holder.revision !== revision) return false;
-    const question = { password: this.#password, hash: users.passwordOf(this.#name).hash };
-    passwords.verify(passwordClient(this.#call, this.#name), question, (result) => {
-      // The password may have changed on the other members, so it is not known to be wrong.
-      if (result !== true) failCall(this.#call, new EtcdError('timeout'));
-      else this.#call.respondBytes(encodeAuthenticateResponse({ header: header.header(0), token }));
-    });
+    const digest = createHash('sha256').update(`${token} ${this.#password}`).digest('base64');
+    const respond = (): void => {
+      KEPT_LOGINS.set(call.peer, digest);
+      call.respondBytes(encodeAuthenticateResponse({ header: header.header(0), token }));
+    };
+    if (KEPT_LOGINS.get(call.peer) === digest) {
+      respond();
+      return true;
+    }
+    try {
+      const question = { password: this.#password, hash: users.passwordOf(this.#name).hash };
+      passwords.verify(passwordClient(call, this.#name), question, (result) => {
+        // The password may have changed on the other members, so it is not known to be wrong.
+        if (result === true) respond();
+        else failCall(call, new EtcdError('timeout'));
+      });
+    } catch (error) {
+      // A JWT may name a user that has no password.
+      this.#refuse(error);
+    }
     return true;
   }
 

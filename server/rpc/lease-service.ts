@@ -22,11 +22,10 @@ import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { traceSubjectOf } from './kv-stats.ts';
 import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
-import type { Redirects } from './redirects.ts';
+import type { RepeatedCalls } from './repeated-calls.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './response-pieces.ts';
 import { failCall, unary, withEmptyRequest } from './status.ts';
-import type { StrandedLogins } from './stranded-logins.ts';
 
 /** The member's view of leases; on a follower the node asks the leader. */
 export interface LeaseKeeping {
@@ -62,8 +61,7 @@ export interface LeaseServiceDeps {
   readonly leases: LeaseKeeping;
   readonly header: ResponseHeaderWriter;
   readonly revision: () => number;
-  readonly redirects?: Redirects | undefined;
-  readonly stranded?: StrandedLogins;
+  readonly repeated?: RepeatedCalls;
 }
 
 export function createLeaseService(deps: LeaseServiceDeps): ServiceTable {
@@ -72,7 +70,10 @@ export function createLeaseService(deps: LeaseServiceDeps): ServiceTable {
     '/etcdserverpb.Lease/LeaseRevoke': unary((call) => revoke(deps, call)),
     '/etcdserverpb.Lease/LeaseKeepAlive': {
       kind: 'bidi',
-      open: () => new KeepAliveStream(deps),
+      open: (call) => {
+        deps.repeated?.addStream(call);
+        return new KeepAliveStream(deps);
+      },
     },
     '/etcdserverpb.Lease/LeaseTimeToLive': unary((call) => timeToLive(deps, call)),
     '/etcdserverpb.Lease/LeaseLeases': withEmptyRequest(decodeLeaseLeasesRequest, (call) =>
@@ -83,7 +84,6 @@ export function createLeaseService(deps: LeaseServiceDeps): ServiceTable {
 
 function grant(deps: LeaseServiceDeps, call: UnaryCall): void {
   let request = decodeLeaseGrantRequest(call.message);
-  deps.stranded?.noteLeaseCall(call, Number(request.ttl));
   if (request.id === 0n) request = { ...request, id: deps.leases.nextLeaseId() };
   const raw = encodeLeaseGrantRequest(request);
   const identity = requireUser(deps.access, call);
@@ -192,7 +192,6 @@ class KeepAliveStream implements BidiListener {
   #waiting = 0;
   #isFull = false;
   #isHalfClosed = false;
-  #isNew = true;
 
   constructor(deps: LeaseServiceDeps) {
     this.#deps = deps;
@@ -206,10 +205,7 @@ class KeepAliveStream implements BidiListener {
       failCall(call, error);
       return;
     }
-    this.#waiting++;
-    if (this.#isNew) this.#deps.stranded?.noteRenewal(call, id);
-    this.#isNew = false;
-    this.#deps.redirects?.addRenewal(call, id);
+    if (++this.#waiting === 1) this.#deps.repeated?.addRenewal(call, id);
     if (this.#deps.access.rules.isEnabled) this.#renewPermitted(call, id);
     else this.#renew(call, id);
     if (this.#waiting >= KEEP_ALIVES_WAITING_MAX) call.pause();
@@ -234,7 +230,7 @@ class KeepAliveStream implements BidiListener {
     // at.
     const revision = this.#deps.revision();
     const answer = (result: number | EtcdError): void => {
-      this.#waiting--;
+      if (--this.#waiting === 0) this.#deps.repeated?.removeRenewal(call);
       this.#answer(call, id, revision, result);
     };
     this.#deps.leases.renew(id, answer, call);

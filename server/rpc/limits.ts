@@ -112,26 +112,14 @@ export const REDIRECT_DEADLINE_FRACTION = 0.05;
 /** clientv3 waits this long before it repeats a call. With less time left, the call has failed. */
 export const REDIRECT_BACKOFF_MS = 25;
 
-/** The wait before a login without a deadline is redirected. A longer one delays a new watch. */
-export const REDIRECT_LOGIN_MS = 1000;
-
-/** The minimum age of a stream before it is redirected. `KeepAliveOnce` repeats without a pause. */
-export const REDIRECT_STREAM_MS = 300;
+/**
+ * The least age at which a renewal's stream, or a login without a deadline, is redirected.
+ * `KeepAliveOnce` repeats both without a pause.
+ */
+export const REDIRECT_REPEATED_MS = 300;
 
 /** The time that a redirected call may need for its way back, beside its stays on other members. */
 export const RETURN_TRAVEL_MS = 200;
-
-/** A client that is away for less of the time has nowhere to go. That allows 170 ms a trip. */
-export const PROMPT_RETURN_FRACTION: number = 1 / 3;
-
-/**
- * A renewal that returns slowly fails after this part of its lease's TTL. A holder that renews at a
- * third of the TTL, as `KeepAlive` does, then learns of it before the lease expires.
- */
-export const SLOW_RETURN_TTL_FRACTION: number = 1 / 2;
-
-/** The same, in request timeouts, for a call whose lease is unknown. */
-export const SLOW_RETURN_TIMEOUTS = 3;
 
 /** The most calls that are redirected in one turn: a few milliseconds of work. */
 export const REDIRECTS_PER_TICK = 2000;

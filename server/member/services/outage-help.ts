@@ -2,36 +2,36 @@
 
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
-import { Redirects } from '../../rpc/redirects.ts';
-import { StrandedLogins } from '../../rpc/stranded-logins.ts';
+import { type RedirectDeps, Redirects } from '../../rpc/redirects.ts';
+import { RepeatedCalls } from '../../rpc/repeated-calls.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 export interface OutageHelp {
-  readonly stranded: StrandedLogins;
+  readonly repeated: RepeatedCalls;
   /** Undefined with --redirect-when-cut-off=false. */
   readonly redirects: Redirects | undefined;
 }
 
 export function createOutageHelp(
-  member: Parts<'node' | 'access' | 'host' | 'config' | 'lessor' | 'raft'>,
+  member: Parts<'node' | 'access' | 'host' | 'config' | 'raft'>,
 ): OutageHelp {
-  const { node, access, host, config, lessor, raft } = member;
-  const shared = {
+  const { node, access, host, config, raft } = member;
+  const shared: RedirectDeps = {
     absence: () => node.contact.absence(),
-    clock: SYSTEM_CLOCK,
-    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
-    leaseTtlSeconds: (id: bigint) => lessor.grantedTtlSeconds(id),
-    voterCount: () => raft.confState().voters.length,
-  };
-  const stranded = new StrandedLogins(shared);
-  if (!config.redirectWhenCutOff) return { stranded, redirects: undefined };
-  const redirects = new Redirects({
-    ...shared,
     awaitsToken: (call) => access.awaitedIndexOf(call) > 0,
-    isStranded: (call) => stranded.isStranded(call),
-    isAuthEnabled: () => access.rules.isEnabled,
+    clock: SYSTEM_CLOCK,
+  };
+  const repeated = new RepeatedCalls({
+    ...shared,
+    mayRedirect: config.redirectWhenCutOff,
+    voterCount: () => raft.confState().voters.length,
     heartbeatMs: config.heartbeatIntervalMs,
+    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
   });
-  host.scheduler.every(config.heartbeatIntervalMs, () => redirects.tick());
-  return { stranded, redirects };
+  const redirects = config.redirectWhenCutOff ? new Redirects(shared) : undefined;
+  host.scheduler.every(config.heartbeatIntervalMs, () => {
+    repeated.tick();
+    redirects?.tick();
+  });
+  return { repeated, redirects };
 }

@@ -40,10 +40,9 @@ import { createLockService } from '../../rpc/locks/lock-service.ts';
 import { Places } from '../../rpc/locks/places.ts';
 import { createMaintenanceService } from '../../rpc/maintenance-service.ts';
 import { RecentCalls } from '../../rpc/recent-calls.ts';
-import type { Redirects } from '../../rpc/redirects.ts';
+import type { RepeatedCalls } from '../../rpc/repeated-calls.ts';
 import { RequestTraces } from '../../rpc/request-traces.ts';
 import { ResponseHeaderWriter } from '../../rpc/response-header.ts';
-import type { StrandedLogins } from '../../rpc/stranded-logins.ts';
 import { createTenantService } from '../../rpc/tenants/tenant-service.ts';
 import { createWatchService } from '../../rpc/watch-service.ts';
 import type { Tracing } from '../../tracing/tracing.ts';
@@ -106,8 +105,8 @@ export function createServices(
     logging.logger('member/services/tenancy.ts'),
   );
   const auditor = audit && createAuditor(member, audit);
-  const { stranded, redirects } = createOutageHelp(member);
-  const grpc = createGrpcServer(member, logging, { tracing, recent, tenancy, redirects });
+  const { repeated, redirects } = createOutageHelp(member);
+  const grpc = createGrpcServer(member, logging, { tracing, recent, tenancy, repeated });
   const revision = (): number => store.revision;
   const register = (table: ServiceTable): ServiceTable => {
     const admitted = tenancy.admission.wrap(host.wrapService?.(table) ?? table);
@@ -140,12 +139,12 @@ export function createServices(
     }),
   );
   const rights = new LeaseRights({ ...time, lessor, rules: access.rules });
-  register(createLeaseService({ ...shared, leases, rights, revision, redirects, stranded }));
+  register(createLeaseService({ ...shared, leases, rights, revision, repeated }));
   const queues = { store: createLocalStore(member, leases, reader), places: new Places(), header };
   register(createLockService(queues));
   register(createElectionService(queues));
   const passwords = createPasswords(config);
-  for (const table of adminServices(member, logging, { header, health, passwords, stranded }))
+  for (const table of adminServices(member, logging, { header, health, passwords, repeated }))
     register(table);
   const tenants = { settings: node.applier.tenants, reports: tenancy.reports, unsupportedMembers };
   register(createTenantService({ ...shared, ...time, ...tenants, passwords: auth }));
@@ -175,11 +174,11 @@ function adminServices(
     header,
     health,
     passwords,
-    stranded,
+    repeated,
   }: Pick<SharedParts, 'passwords'> & {
     header: ResponseHeaderWriter;
     health: HealthState;
-    stranded: StrandedLogins;
+    repeated: RepeatedCalls;
   },
 ): ServiceTable[] {
   const shared = { proposer: member.node, access: member.access, header };
@@ -199,7 +198,7 @@ function adminServices(
       tokens: member.tokens,
       passwords,
       logger,
-      stranded,
+      repeated,
     }),
   ];
 }
@@ -292,7 +291,7 @@ export function createGateway(
 
 /** The observers of calls. Disabled ones are undefined. */
 interface CallObservers {
-  readonly redirects: Redirects | undefined;
+  readonly repeated: RepeatedCalls;
   readonly tenancy: Tenancy;
   readonly tracing: Tracing | undefined;
   readonly recent: RecentCalls | undefined;
@@ -301,12 +300,12 @@ interface CallObservers {
 function createGrpcServer(
   member: MemberParts,
   logging: Logging,
-  { tracing, recent, tenancy, redirects }: CallObservers,
+  { tracing, recent, tenancy, repeated }: CallObservers,
 ): GrpcServer {
   const { config, node, membership, registry, host, disk } = member;
   const gate = createGate({
     hasLeader: () => node.leader !== 0n,
-    isReopened: (call) => redirects?.isReopened(call) === true,
+    isReopened: (call) => repeated.isReopened(call),
     isLearner: () => membership.isLocalLearner(),
     outage: () => disk.outage,
     learnerServesReads: config.learners.serveReads,

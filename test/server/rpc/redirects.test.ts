@@ -19,7 +19,7 @@ import { authenticate } from '../../../server/rpc/authenticate.ts';
 import { createGate } from '../../../server/rpc/gate.ts';
 import { createLeaseService } from '../../../server/rpc/lease-service.ts';
 import { Redirects } from '../../../server/rpc/redirects.ts';
-import { StrandedLogins } from '../../../server/rpc/stranded-logins.ts';
+import { RepeatedCalls } from '../../../server/rpc/repeated-calls.ts';
 import { FakeUnary, openBidi } from '../../support/fake-call.ts';
 import { KV, RpcWorld } from '../../support/rpc-harness.ts';
 
@@ -31,31 +31,24 @@ const PUT = encodePutRequest(createPutRequest({ key }));
 let world: RpcWorld;
 let redirects: Redirects;
 let isAuthEnabled: boolean;
-let stranded: StrandedLogins;
+let repeated: RepeatedCalls;
 
 beforeEach(() => {
   world = new RpcWorld({ voters: [1n, 2n, 3n] });
   world.start();
   isAuthEnabled = true;
   const { node, time } = world;
-  const absence = () => node.contact.absence();
-  stranded = new StrandedLogins({
-    absence,
-    clock: time,
-    requestTimeoutMs: 7000,
-    leaseTtlSeconds: () => 40,
-    voterCount: () => 3,
-  });
-  redirects = new Redirects({
-    absence,
+  const shared = {
+    absence: () => node.contact.absence(),
     awaitsToken: (call) => call.metadata('token') === 'new',
-    isStranded: (call) => stranded.isStranded(call),
-    leaseTtlSeconds: () => 40,
-    isAuthEnabled: () => isAuthEnabled,
-    voterCount: () => 3,
-    ...{ clock: time, heartbeatMs: 100, requestTimeoutMs: 7000 },
+    clock: time,
+  };
+  redirects = new Redirects(shared);
+  repeated = new RepeatedCalls({
+    ...shared,
+    ...{ mayRedirect: true, voterCount: () => 3, heartbeatMs: 100, requestTimeoutMs: 7000 },
   });
-  time.every(100, () => redirects.tick());
+  time.every(100, () => [redirects, repeated].map((one) => one.tick()));
   hearLeader();
 });
 
@@ -174,7 +167,7 @@ describe('where the others can have no leader either', () => {
 
 it('ends the keep-alive streams of clientv3 that were open before the cut', () => {
   const leases = { renew: () => undefined };
-  const table = createLeaseService({ access: world.access, leases, revision: () => 1, redirects });
+  const table = createLeaseService({ access: world.access, leases, revision: () => 1, repeated });
   const calls = [KEEP_ALIVE, GO, { hasleader: 'true' }].map((metadata) =>
     Object.assign(openBidi(table, '/etcdserverpb.Lease/LeaseKeepAlive', { metadata }), {
       startedMs: world.time.monotonicMs(),
@@ -203,13 +196,17 @@ it('ends the keep-alive streams of clientv3 that were open before the cut', () =
 describe('KeepAliveOnce', () => {
   const [NO_LEADER, TIMEOUT] = ['etcdserver: no leader', 'etcdserver: request timed out'];
   const LOGIN = '/etcdserverpb.Auth/Authenticate';
-  const peer = { remoteAddress: '127.0.0.1:1' };
+  let peer: { remoteAddress: string };
+  let checkCount: number;
 
-  beforeEach(() => world.time.advance(3000));
+  beforeEach(() => {
+    [peer, checkCount] = [{ remoteAddress: '127.0.0.1:1' }, 0];
+    world.time.advance(3000);
+  });
 
   function renew(metadata = GO, deadlineMs = Infinity, id = 7n) {
     const leases = { renew: () => undefined };
-    const deps = { access: world.access, leases, revision: () => 1, redirects, stranded };
+    const deps = { access: world.access, leases, revision: () => 1, repeated };
     const call = openBidi(createLeaseService(deps), '/etcdserverpb.Lease/LeaseKeepAlive', {
       metadata,
     });
@@ -221,10 +218,15 @@ describe('KeepAliveOnce', () => {
   /** The token `valid` is root's, whose password is `secret`. */
   function logIn(token?: string, { name = 'root', password = 'secret', ...fields } = {}) {
     const deps = {
-      ...{ proposer: world.node, header: world.header, stranded },
-      access: { rules: { isEnabled: true, revision: 5 } },
+      ...{ proposer: world.node, header: world.header, repeated },
+      access: { rules: { isEnabled: isAuthEnabled, revision: 5 } },
       users: { passwordOf: () => ({ hash: 'secret' }) },
-      passwords: { verify: (_, { password, hash }, done) => done(password === hash) },
+      passwords: {
+        verify: (_, { password, hash }, done) => {
+          checkCount++;
+          done(password === hash);
+        },
+      },
       tokens: {
         holderOf: (one) => (one.startsWith('valid') ? { name: 'root', revision: 5 } : undefined),
       },
@@ -236,8 +238,7 @@ describe('KeepAliveOnce', () => {
       { peer, deadlineMs: Infinity, startedMs: world.time.monotonicMs() },
       fields,
     );
-    const handle = () => authenticate(deps, call);
-    redirects.wrap({ [LOGIN]: { kind: 'unary', handle } })[LOGIN].handle(call);
+    authenticate(deps, call);
     return call;
   }
 
@@ -258,79 +259,78 @@ describe('KeepAliveOnce', () => {
   it.each([
     ['at once', 0, 7],
     ['over a slow link', 100, 7],
-    ['from two other members without a leader', 750, 20],
+    ['from two other members without a leader', 750, 7],
   ])('fails as on etcd if it returns %s', (_, awayMs, at) => {
     expect(repeat(renew, awayMs)).toMatchObject({ message: NO_LEADER, at });
   });
 
   it('goes on if it is served elsewhere, renews other leases, or has a deadline', () => {
     let id = 0n;
-    expect(repeat(renew, 1100)).toBeUndefined();
+    expect(repeat(renew, 1200)).toBeUndefined();
     expect(repeat(() => renew(GO, Infinity, id++))).toBeUndefined();
     expect(repeat(() => renew(GO, 1e15))).toBeUndefined();
   });
 
-  it('keeps its token when no member takes its login, and then fails', () => {
-    const { call, at } = repeat(() => logIn('valid'));
-    expect([at, call.ended.status]).toEqual([7, GrpcStatus.ok]);
-    expect(decodeAuthenticateResponse(call.sent[0]).token).toBe('valid');
-    expect(repeat(() => renew({ ...GO, token: 'valid' }))).toMatchObject({
-      message: NO_LEADER,
-      at: 0,
+  it('keeps its token once it has come back, for one check of its password', () => {
+    const first = logIn('valid');
+    world.time.advance(400);
+    expect(first.ended.message).toBe(OUT_OF_SERVICE);
+    const tokens = [logIn('valid'), logIn('valid')].map(({ sent }) => sent[0]);
+    expect(tokens.map((bytes) => decodeAuthenticateResponse(bytes).token)).toEqual([
+      'valid',
+      'valid',
+    ]);
+    expect(checkCount).toBe(1);
+    hearLeader();
+    expect(logIn('valid').ended).toBeUndefined();
+  });
+
+  it('keeps its token if its login had already waited for this member to catch up', () => {
+    hearLeader();
+    const call = new FakeUnary(LOGIN, new Uint8Array(), { metadata: { ...GO, token: 'valid' } });
+    repeated.addLogin(call, () => {
+      call.respondBytes(new Uint8Array());
+      return true;
     });
+    for (let i = 0; i < 100; i++) {
+      hearLeader();
+      world.time.advance(100);
+    }
+    world.time.advance(3000);
+    expect(call.ended?.status).toBe(GrpcStatus.ok);
   });
 
-  it('is not logged in with a wrong password, as another user, or if it has a way out', () => {
+  it('is not logged in with a wrong password, as another user, or with a deadline', () => {
+    repeat(() => logIn('valid'));
+    expect(logIn('valid', { password: 'wrong' }).ended.message).toBe(TIMEOUT);
+    expect(repeat(() => logIn('valid', { name: 'other' })).message).toBe(TIMEOUT);
+    expect(logIn('valid', { deadlineMs: world.time.monotonicMs() + 5000 }).ended).toBeUndefined();
+  });
+
+  it.each(['expired', undefined])('fails as on etcd with the token %s', (token) => {
+    expect(repeat(() => logIn(token))).toMatchObject({ message: TIMEOUT, at: 7 });
+  });
+
+  it('goes on while other members give it new tokens', () => {
     let count = 0;
-    expect(repeat(() => logIn('valid', { password: 'wrong' })).message).toBe(TIMEOUT);
-    expect(repeat(() => logIn('valid', { name: 'other' }))).toBeUndefined();
-    expect(repeat(() => logIn(`valid${count++}`))).toBeUndefined();
-    const soon = () => ({ deadlineMs: world.time.monotonicMs() + 5000 });
-    expect(logIn(`valid${count - 1}`, soon()).ended).toBeUndefined();
-  });
-
-  it('fails with an expired token, with which a client without leases goes on', () => {
-    expect(repeat(() => logIn('expired'))).toBeUndefined();
-    renew();
-    expect(repeat(() => logIn('expired')).message).toBe(TIMEOUT);
-  });
-
-  it.each([
-    [100, TIMEOUT],
-    [121, undefined],
-  ])('%i s after renewing for 40 s at one of three members, ends with %s', (seconds, message) => {
-    renew();
-    world.time.advance(1000 * seconds);
-    expect(repeat(() => logIn('expired'))?.message).toBe(message);
-  });
-
-  it('fails with an expired token after a grant, but only while that lease may live', () => {
-    const grant = { peer, metadata: () => undefined };
-    stranded.noteLeaseCall(grant, 10);
-    world.time.advance(11_000);
-    expect(repeat(() => logIn('expired'))).toBeUndefined();
-    stranded.noteLeaseCall(grant, 3);
-    expect(repeat(() => logIn('also expired')).message).toBe(TIMEOUT);
+    expect(repeat(() => logIn(`unknown${count++}`))).toBeUndefined();
   });
 
   it('goes on to its renewal if it has a password that the cluster does not need', () => {
     isAuthEnabled = false;
     const message = 'etcdserver: authentication is not enabled';
-    expect(repeat(() => logIn())).toMatchObject({ message, at: 7 });
-    expect(logIn().ended).toMatchObject({ message });
+    expect(repeat(() => logIn())).toMatchObject({ message, at: 0 });
+    // Authentication was enabled during the cut.
+    expect(repeat(() => logIn('unknown')).message).toBe(TIMEOUT);
     hearLeader();
     expect(logIn().ended).toBeUndefined();
-  });
-
-  it('fails if it has a password but no token', () => {
-    expect(repeat(() => logIn())).toMatchObject({ message: TIMEOUT, at: 7 });
   });
 });
 
 it('admits a redirected keep-alive stream again for as long as etcd would have kept it', () => {
   const gate = createGate({
     ...{ hasLeader: () => false, isLearner: () => false, learnerServesReads: false },
-    isReopened: (call) => redirects.isReopened(call),
+    isReopened: (call) => repeated.isReopened(call),
     registry: new MetricRegistry(),
   });
   const table = createLeaseService({ access: world.access });
@@ -339,7 +339,7 @@ it('admits a redirected keep-alive stream again for as long as etcd would have k
   const first = open();
   const reopen = () => Object.assign(open(), { peer: first.peer });
   world.time.advance(2000);
-  redirects.addRenewal(first);
+  repeated.addRenewal(first);
   world.time.advance(1000);
   expect(first.finished).toBe(true);
 
@@ -351,7 +351,7 @@ it('admits a redirected keep-alive stream again for as long as etcd would have k
 
   hearLeader();
   world.time.advance(2000);
-  expect(redirects.isReopened(reopen())).toBe(false);
+  expect(repeated.isReopened(reopen())).toBe(false);
 });
 
 it("lets clientv3's login wait for a member that lags, but not for a missing read index", () => {
@@ -427,8 +427,8 @@ it.each([5000, Infinity])(
     const startedMs = world.time.monotonicMs();
     const call = new FakeUnary(path, new Uint8Array(), { metadata: GO });
     Object.assign(call, { startedMs, deadlineMs: startedMs + ms });
-    redirects.wrap({ [path]: { kind: 'unary', handle: () => undefined } })[path].handle(call);
-    world.time.advance(1100);
+    repeated.addLogin(call, () => false);
+    world.time.advance(400);
     expect(call.ended).toMatchObject({
       status: GrpcStatus.unavailable,
       message: 'there is no connection available',
@@ -439,8 +439,7 @@ it.each([5000, Infinity])(
 it('ends a keep-alive stream that waits for the token of another member', () => {
   world.time.advance(3000);
   const path = '/etcdserverpb.Lease/LeaseKeepAlive';
-  const open = (call) => Object.assign(call, { onCancelled: () => undefined });
-  const table = redirects.wrap({ [path]: { kind: 'bidi', open } });
+  const table = createLeaseService({ repeated });
   const calls = ['new', 'known'].map((token) =>
     openBidi(table, path, { metadata: { ...GO, token } }),
   );
