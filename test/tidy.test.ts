@@ -125,7 +125,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
   'operator/model': { values: operator('api') },
   'operator/specs': { values: [...lib('base'), ...operator('api')], types: operator('model') },
   'operator/certificates': {
-    values: [...lib('base'), ...operator('api')],
+    values: [...lib('base process'), ...operator('api')],
     types: operator('model'),
   },
   'operator/reconcile': { values: [...lib('base'), ...operator('api model specs')] },

@@ -6,6 +6,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import tls, { type SecureContext, type SecureContextOptions } from 'node:tls';
 import { TLS_CONTEXTS_MAX } from './limits.ts';
+import { splitBundle } from './pem-bundle.ts';
 import { decodeText, readTextFile } from './text-file.ts';
 
 const FILES = [
@@ -17,7 +18,6 @@ const FILES = [
   '/etc/ssl/cert.pem',
 ];
 const DIRECTORIES = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 type Pems = readonly string[];
 
@@ -95,7 +95,7 @@ function nodeAuthorities(): readonly string[] {
 
 function certificatesIn(path: string): readonly string[] {
   try {
-    return readTextFile(path).match(CERTIFICATE) ?? [];
+    return splitBundle(readTextFile(path));
   } catch {
     // Each system has only some of these files.
     return [];
@@ -106,7 +106,7 @@ function certificatesIn(path: string): readonly string[] {
 async function certificatesInEach(paths: readonly string[]): Promise<readonly Pems[]> {
   const found: Pems[] = [];
   for (const path of paths) {
-    found.push((await readFile(path).then(decodeText, () => '')).match(CERTIFICATE) ?? []);
+    found.push(splitBundle(await readFile(path).then(decodeText, () => '')));
   }
   return found;
 }

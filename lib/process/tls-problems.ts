@@ -1,13 +1,13 @@
 // Explains why certificate files cannot be used. OpenSSL accepts a CA file without any certificate
 // and then refuses every connection, and its errors about keys name neither a file nor the cause.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { splitBundle } from './pem-bundle.ts';
 
 export interface PemFile {
   readonly path: string;
   readonly bytes: Buffer;
 }
 
-const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]*-----END [A-Z0-9 ]+-----/g;
 const DER_SEQUENCE = 0x30;
 /** The identifier of that extension, 2.5.29.35, in DER. */
 const AUTHORITY_KEY_ID = Buffer.from('0603551d23', 'hex');
@@ -42,7 +42,7 @@ export function checkKeyPair(chain: PemFile, key: PemFile): void {
 /** Throws unless there is at least one. */
 function certificatesIn(file: PemFile): readonly X509Certificate[] {
   const text = file.bytes.toString();
-  const blocks = text.match(CERTIFICATE) ?? [];
+  const blocks = splitBundle(text);
   if (blocks.length === 0) {
     const cause = 'tls: failed to find any PEM data in certificate input';
     throw new Error(`${file.path}: ${cause}${hintFor(file.bytes, text)}`);

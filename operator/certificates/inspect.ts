@@ -1,6 +1,7 @@
 // Parses PEM data into the certificate facts that the planner needs, or the reason why a
 // certificate is unusable. Users who supply a Secret see that reason in a condition.
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
 import type { CertificateFacts } from '../model/secrets.ts';
 import { BUNDLE_CERTIFICATES_MAX } from './limits.ts';
 
@@ -20,13 +21,13 @@ export interface Inspected {
 }
 
 export function inspect({ certificate, key, authorities }: Material): Inspected {
-  const bundle = readBundle(authorities ?? '');
+  const bundle = certificatesOf(authorities ?? '');
   const trusted = fingerprintsOf(authorities ?? '');
   const failed = (problem: string): Inspected => ({ problem, trusted });
   if (certificate === undefined) return failed('it has no tls.crt');
   if (key === undefined) return failed('it has no tls.key');
   if (authorities === undefined) return failed('it has no ca.crt');
-  const [leaf, ...chain] = readBundle(certificate);
+  const [leaf, ...chain] = certificatesOf(certificate);
   if (leaf === undefined) return failed('tls.crt has no certificate that can be read');
   if (bundle.length === 0) return failed('ca.crt has no certificate that can be read');
   if (!fits(leaf, key)) return failed('tls.key is not the key of tls.crt');
@@ -37,25 +38,17 @@ export function inspect({ certificate, key, authorities }: Material): Inspected 
 
 /** The fingerprints of a PEM bundle, in order. */
 export function fingerprintsOf(pem: string): readonly string[] {
-  return readBundle(pem).map(({ fingerprint256 }) => fingerprintOf(fingerprint256));
+  return certificatesOf(pem).map(fingerprintOf);
 }
 
-/** The readable certificates of a PEM bundle, in order. */
-export function readBundle(pem: string): readonly X509Certificate[] {
-  const texts = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  return texts.slice(0, BUNDLE_CERTIFICATES_MAX).flatMap((text) => {
-    try {
-      return [new X509Certificate(text)];
-    } catch {
-      // Skip damaged certificates.
-      return [];
-    }
-  });
+/** The readable certificates of a Secret's bundle, in order. */
+export function certificatesOf(pem: string): readonly X509Certificate[] {
+  return readBundle(pem, BUNDLE_CERTIFICATES_MAX);
 }
 
 /** The CA of a PEM bundle that can sign with this key at this time. */
 export function signerOf(authorities: string, key: string, nowMs: number): string | undefined {
-  return readBundle(authorities)
+  return certificatesOf(authorities)
     .filter(({ ca, validTo }) => ca && Date.parse(validTo) > nowMs)
     .filter(({ publicKey }) => ['rsa', 'ec'].includes(publicKey.asymmetricKeyType ?? ''))
     .find((authority) => fits(authority, key))
@@ -95,8 +88,8 @@ function factsOf(certificate: X509Certificate, signer: X509Certificate): Certifi
   const commonName = /^CN=(.*)$/m.exec(certificate.subject ?? '')?.[1];
   return {
     ...(commonName && { commonName }),
-    fingerprint: fingerprintOf(certificate.fingerprint256),
-    signer: fingerprintOf(signer.fingerprint256),
+    fingerprint: fingerprintOf(certificate),
+    signer: fingerprintOf(signer),
     notBeforeMs: Date.parse(certificate.validFrom),
     notAfterMs: Date.parse(certificate.validTo),
     names: namesOf(certificate),
@@ -111,16 +104,12 @@ function namesOf({ subjectAltName = '' }: X509Certificate): readonly string[] {
     .filter((name) => name !== '');
 }
 
-function fingerprintOf(text: string): string {
-  return text.replaceAll(':', '').toLowerCase();
-}
-
 /**
  * The fingerprints of the CAs in `bundle` whose certificates those who trust `anchors` accept: they
  * have the key of an anchor, as a renewed CA does, or a chain in the bundle leads to one.
  */
 export function acceptedBy(anchors: string, bundle: string): readonly string[] {
-  const [roots, all] = [readBundle(anchors), readBundle(bundle)];
+  const [roots, all] = [certificatesOf(anchors), certificatesOf(bundle)];
   const accepted = new Set<X509Certificate>();
   const accept = ({ publicKey }: X509Certificate): void => {
     for (const each of all) {
@@ -131,5 +120,5 @@ export function acceptedBy(anchors: string, bundle: string): readonly string[] {
     }
   };
   for (const root of roots) accept(root);
-  return [...accepted].map(({ fingerprint256 }) => fingerprintOf(fingerprint256));
+  return [...accepted].map(fingerprintOf);
 }

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import type { Cluster } from '@kubernetes/client-node';
+import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
 import type { Connection } from './connection.ts';
 import { keptAlive } from './kept-alive.ts';
 
@@ -38,13 +39,9 @@ export function podNamespace(): string | undefined {
 
 /** True if the Pod and this cluster name an authority in common. */
 export function sharesAuthority({ caFile, caData = '' }: Cluster): boolean {
-  const own = certificatesIn(textOf(`${ACCOUNT}/ca.crt`));
-  const given = certificatesIn(caFile ? textOf(caFile) : Buffer.from(caData, 'base64').toString());
-  return given.some((each) => own.includes(each));
-}
-
-function certificatesIn(pem: string): readonly string[] {
-  return pem.replace(/\s/g, '').match(/(?<=BEGINCERTIFICATE-----)[^-]+/g) ?? [];
+  const own = readBundle(textOf(`${ACCOUNT}/ca.crt`)).map(fingerprintOf);
+  const given = readBundle(caFile ? textOf(caFile) : Buffer.from(caData, 'base64').toString());
+  return given.some((each) => own.includes(fingerprintOf(each)));
 }
 
 function textOf(path: string): string {

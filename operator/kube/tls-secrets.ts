@@ -3,11 +3,12 @@
 // names are known. Reads are cached briefly. The planner gets only facts, and keys are passed only
 // to operator/member.
 
+import { fingerprintOf } from '../../lib/process/pem-bundle.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA, LABEL_CLUSTER } from '../api/labels.ts';
 import { sourceTlsOf } from '../api/takeover.ts';
 import { listsForGoEtcd, secretsOf, soughtPeerSecrets } from '../api/tls.ts';
-import { fingerprintsOf, inspect, readBundle } from '../certificates/inspect.ts';
+import { certificatesOf, fingerprintsOf, inspect } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../model/secrets.ts';
@@ -225,8 +226,8 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
 /** A bundle of the required CAs, followed by the others that have not expired. */
 function joined(wanted: string, others: string): string {
   const known = new Set(fingerprintsOf(wanted));
-  const added = readBundle(others).filter((each) => {
-    const [print = ''] = fingerprintsOf(each.toString());
+  const added = certificatesOf(others).filter((each) => {
+    const print = fingerprintOf(each);
     const isNew = !known.has(print) && Date.parse(each.validTo) > Date.now();
     known.add(print);
     return isNew;

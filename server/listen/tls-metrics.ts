@@ -2,11 +2,11 @@
 // CA rotation needs both: the old CA can be removed once every member has loaded the new one and no
 // client presents a certificate from the old one.
 
-import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Counter, Gauge, Labels, MetricRegistry } from '../../lib/base/metrics.ts';
+import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
 import { AUTHORITIES_SHOWN_MAX, CHAIN_LENGTH_MAX, CLIENTS_SHOWN_MAX } from './limits.ts';
 
 const LOADED = {
@@ -74,7 +74,7 @@ export class TlsMetrics {
     const before = this.#loaded.get(use);
     if (before?.pem === pem) return;
     // In a chain, only the leaf is reported.
-    const certificates = readPem(pem).slice(0, use === 'authority' ? AUTHORITIES_SHOWN_MAX : 1);
+    const certificates = readBundle(pem, use === 'authority' ? AUTHORITIES_SHOWN_MAX : 1);
     const prints = certificates.map(fingerprintOf);
     for (const old of before?.prints ?? []) {
       if (prints.includes(old)) continue;
@@ -153,7 +153,7 @@ export class TlsMetrics {
     const known = this.#loaded.get('authority')?.prints ?? [];
     let certificate: DetailedPeerCertificate | undefined = leaf;
     for (let i = 0; i < CHAIN_LENGTH_MAX && certificate !== undefined; i++) {
-      const print = plain(certificate.fingerprint256);
+      const print = fingerprintOf(certificate);
       if (known.includes(print)) return print;
       // A root is its own issuer.
       const issuer: DetailedPeerCertificate | undefined = certificate.issuerCertificate;
@@ -165,26 +165,4 @@ export class TlsMetrics {
   #labels(use: CertificateUse, fingerprint: string): Readonly<Record<string, string>> {
     return { endpoint: this.#endpoint, use, fingerprint };
   }
-}
-
-/** Returns the parsable certificates, in order. */
-function readPem(text: string): readonly X509Certificate[] {
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  return blocks.slice(0, AUTHORITIES_SHOWN_MAX).flatMap((block) => {
-    try {
-      return [new X509Certificate(block)];
-    } catch {
-      // OpenSSL loaded the file anyway, and does not use the unreadable parts.
-      return [];
-    }
-  });
-}
-
-function fingerprintOf({ fingerprint256 }: X509Certificate): string {
-  return plain(fingerprint256);
-}
-
-/** As `openssl x509 -fingerprint -sha256` has it, but in lower case and without colons. */
-function plain(fingerprint: string): string {
-  return fingerprint.replaceAll(':', '').toLowerCase();
 }
