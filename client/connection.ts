@@ -1,6 +1,6 @@
 // The gRPC channels of one endpoint: tracks their state, reconnects, and starts calls.
 
-import type { SecureContext } from 'node:tls';
+import { createSecureContext } from 'node:tls';
 import {
   ChannelCredentials,
   type ClientDuplexStream,
@@ -8,13 +8,13 @@ import {
   type ClientReadableStream,
   connectivityState,
   type Metadata,
-  type VerifyOptions,
 } from '@grpc/grpc-js';
 import { GrpcStatus } from '../lib/base/errors.ts';
 import type { HttpProxy } from '../lib/process/proxy-rules.ts';
 import { clearTimeout, setTimeout } from '../lib/process/real-timers.ts';
 import { systemContext } from '../lib/process/system-cas.ts';
 import { readPemFile } from '../lib/process/text-file.ts';
+import { dialOptions } from '../lib/process/tls-options.ts';
 import { whenAborted } from './abort-listeners.ts';
 import { checkOptions } from './arguments.ts';
 import { Channel, cancelCall } from './channel.ts';
@@ -408,32 +408,20 @@ function credentialsOf(endpoint: Endpoint, tls: TlsOptions | undefined): Channel
   return shared;
 }
 
-function secureCredentials(tls: TlsOptions | undefined): ChannelCredentials {
-  const verify: VerifyOptions = tls?.skipVerify === true ? { rejectUnauthorized: false } : {};
-  const { ca, key, cert } = tls ?? {};
-  // The transport reports a certificate without its key.
-  const isPaired = (key === undefined) === (cert === undefined);
-  const context =
-    ca === undefined && tls?.skipVerify !== true && isPaired ? defaultContext(tls) : undefined;
-  return withoutAddressInSni(
-    context === undefined
-      ? ChannelCredentials.createSsl(pem(ca), pem(key), pem(cert), verify)
-      : ChannelCredentials.createFromSecureContext(context, verify),
-  );
-}
-
-/** Undefined if only the transport's own variable names CAs, which then replace all others. */
-function defaultContext({ key, cert }: TlsOptions = {}): SecureContext | undefined {
-  const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots, SSL_CERT_FILE, SSL_CERT_DIR } = process.env;
-  if (roots && !SSL_CERT_FILE && !SSL_CERT_DIR) return undefined;
-  return systemContext({
-    ca: roots ? readPemFile(roots) : undefined,
-    key: pem(key) ?? undefined,
-    cert: pem(cert) ?? undefined,
-    ciphers: process.env['GRPC_SSL_CIPHER_SUITES'],
-  });
-}
-
-function pem(text: string | Uint8Array | undefined): Buffer | null {
-  return text === undefined ? null : Buffer.from(text);
+function secureCredentials(tls: TlsOptions = {}): ChannelCredentials {
+  if ((tls.key === undefined) !== (tls.cert === undefined)) {
+    throw new Error('a client certificate needs both tls.cert and tls.key');
+  }
+  const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: rootsFile, GRPC_SSL_CIPHER_SUITES: ciphers } =
+    process.env;
+  const roots = tls.ca === undefined && rootsFile ? readPemFile(rootsFile) : undefined;
+  const options = dialOptions({ ...tls, ca: tls.ca ?? roots }, { ciphers });
+  // The transport's own variable replaces the default CAs, unless Go's variables name some too.
+  const addsRoots = roots && (process.env['SSL_CERT_FILE'] || process.env['SSL_CERT_DIR']);
+  const context = addsRoots
+    ? systemContext(options)
+    : (options.secureContext ?? createSecureContext(options));
+  const { checkServerIdentity } = options;
+  const verify = { checkServerIdentity, rejectUnauthorized: tls.skipVerify !== true };
+  return withoutAddressInSni(ChannelCredentials.createFromSecureContext(context, verify));
 }

@@ -4,7 +4,7 @@
 
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { withSystemCas } from '../lib/process/system-cas.ts';
+import { dialOptions, REFUSED_SERVER } from '../lib/process/tls-options.ts';
 import { type Endpoint, isSecure, type SocketPlace } from './endpoint.ts';
 import { PROBE_TIMEOUT_MS } from './limits.ts';
 import type { TlsOptions } from './tls.ts';
@@ -194,19 +194,8 @@ class Probe {
     const place = this.#place;
     const tls = this.#tls;
     if (tls === undefined) return connectTcp(place);
-    const servername = tls.serverName ?? ('host' in place ? place.host : 'localhost');
-    return connectTls(
-      withSystemCas({
-        ...place,
-        ...(tls.ca === undefined ? {} : { ca: Buffer.from(tls.ca) }),
-        ...(tls.cert === undefined ? {} : { cert: Buffer.from(tls.cert) }),
-        ...(tls.key === undefined ? {} : { key: Buffer.from(tls.key) }),
-        // An IP address is not a valid SNI name, and Node warns about it.
-        ...(/^[\d.]+$|:/.test(servername) ? {} : { servername }),
-        rejectUnauthorized: tls.skipVerify !== true,
-        ALPNProtocols: ['h2'],
-      }),
-    );
+    const serverName = tls.serverName ?? ('host' in place ? place.host : 'localhost');
+    return connectTls({ ...place, ...dialOptions({ ...tls, serverName }), ALPNProtocols: ['h2'] });
   }
 
   /** Checks the first bytes: a member begins with a SETTINGS frame. */
@@ -271,8 +260,14 @@ function tlsCause(error: Error, code: string, isSecured: boolean): Cause {
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
     return untrustedServer(`${unverified} certificate has expired or is not yet valid`);
   }
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-    return untrustedServer(`${unverified} ${error.message}`);
+  if (code === 'INVALID_PURPOSE') {
+    const needs = 'OpenSSL needs serverAuth by name, and digitalSignature among the key usages';
+    return untrustedServer(
+      `${unverified} certificate specifies an incompatible key usage (${needs})`,
+    );
+  }
+  if (code === REFUSED_SERVER) {
+    return untrustedServer(`tls: failed to verify certificate: ${error.message}`);
   }
   const alert = /alert ([a-z ]+)/.exec(error.message)?.[1];
   if (alert !== undefined) {

@@ -1,10 +1,15 @@
 // The slow test files that run for every change of certain sources, beside the commit's share.
 
-/** From a folder of slow test files to the folders that they check. */
+/** From the prefix of slow test files to the prefixes of the sources that they check. */
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
   'test/operator-sim/outcomes/': ['operator/', 'test/operator-sim/'],
   'test/operator-sim/': ['operator/reconcile/'],
   'test/growth/': ['server/', 'test/growth/'],
+  'test/server/listen/certificates': [
+    'lib/process/tls-',
+    'lib/process/certificate-',
+    'server/listen/tls-',
+  ],
   'test/sim/': ['server/raft/', 'server/node/', 'server/member/'],
 };
 

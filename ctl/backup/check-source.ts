@@ -10,8 +10,8 @@ import { EtcdClient } from '../../client/client.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { SourceObstacle, SourceReport } from '../../lib/base/source-report.ts';
-import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
+import { dialOptions } from '../../lib/process/tls-options.ts';
 import { readJwt } from '../../server/identity/jwt.ts';
 import { JwtKeys } from '../../server/identity/jwt-keys.ts';
 import { readJwtOptions } from '../../server/identity/jwt-options.ts';
@@ -56,8 +56,8 @@ async function readPem(files: CertificateFiles | undefined): Promise<Certificate
 function getText(url: URL, tls: CertificateFiles | undefined): Promise<string> {
   const get = url.protocol === 'https:' ? getHttps : getHttp;
   return new Promise((resolve, reject) => {
-    const options = { ...tls, agent: false, signal: AbortSignal.timeout(SOURCE_QUESTION_MS) };
-    get(url, get === getHttps ? withSystemCas(options) : options, (response) =>
+    const options = { agent: false, signal: AbortSignal.timeout(SOURCE_QUESTION_MS) };
+    get(url, get === getHttps ? { ...options, ...dialOptions(tls) } : options, (response) =>
       resolve(text(response)),
     ).on('error', reject);
   });

@@ -1,10 +1,10 @@
 // Reads a member's memory usage from its metrics. etcd: util.go endpointMemoryMetrics.
 
 import { request as requestPlain } from 'node:http';
-import { type RequestOptions, request as requestTls } from 'node:https';
+import { request as requestTls } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TlsOptions } from '../../client/tls.ts';
-import { withSystemCas } from '../../lib/process/system-cas.ts';
+import { dialOptions } from '../../lib/process/tls-options.ts';
 import { METRICS_ANSWER_MS } from '../limits.ts';
 
 const RESIDENT = /^process_resident_memory_bytes (\S+)$/m;
@@ -19,24 +19,13 @@ export async function residentBytes(
   return Number(RESIDENT.exec(answer)?.[1] ?? 0);
 }
 
-/** Converts the settings to node:tls options. */
-function certificatesOf({ ca, cert, key, serverName, skipVerify }: TlsOptions): RequestOptions {
-  return {
-    ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),
-    ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
-    ...(key === undefined ? {} : { key: Buffer.from(key) }),
-    ...(serverName === undefined ? {} : { servername: serverName }),
-    rejectUnauthorized: skipVerify !== true,
-  };
-}
-
 function fetchText(address: string, tls: TlsOptions | undefined): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { timeout: METRICS_ANSWER_MS };
     const call =
       tls === undefined
         ? requestPlain(`http://${address}`, options)
-        : requestTls(`https://${address}`, { ...options, ...withSystemCas(certificatesOf(tls)) });
+        : requestTls(`https://${address}`, { ...options, ...dialOptions(tls) });
     call.on('response', (response) => text(response).then(resolve, reject));
     call.on('timeout', () => call.destroy(new Error('no answer')));
     call.on('error', reject);

@@ -1,12 +1,11 @@
 // The v2 HTTP client, which tries each member until one responds. etcd: client/v2/client.go.
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import type { RequestOptions } from 'node:https';
 import { dialErrorText } from '../../client/dial-failure.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { TIMER_MS_MAX } from '../../lib/process/limits.ts';
-import { withSystemCas } from '../../lib/process/system-cas.ts';
+import { dialOptions } from '../../lib/process/tls-options.ts';
 import { ClusterError, DeadlineError, EndpointError } from './failure.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
 
@@ -102,7 +101,7 @@ export class V2Client {
         agent: false,
         ...(credentials === undefined ? {} : { auth: credentials }),
         headers: request.contentType === undefined ? {} : { 'Content-Type': request.contentType },
-        ...(isSecure ? withSystemCas(tlsOptions(tls)) : {}),
+        ...(isSecure ? dialOptions(tls) : {}),
       });
       const timers = [
         after(leftMs, () => sent.destroy(new DeadlineError())),
@@ -145,15 +144,6 @@ function withWords(error: unknown, { hostname, port, protocol }: URL): Error {
   const standard = protocol === 'https:' ? 443 : 80;
   const place = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || standard };
   return new EndpointError(dialErrorText(error, place), { isConnection: true, cause: error });
-}
-
-function tlsOptions({ ca, cert, key, serverName }: TlsOptions): RequestOptions {
-  return {
-    ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),
-    ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
-    ...(key === undefined ? {} : { key: Buffer.from(key) }),
-    ...(serverName === undefined ? {} : { servername: serverName }),
-  };
 }
 
 function urlOf(endpoint: string, { path, query = {} }: V2Request): URL {

@@ -70,3 +70,6 @@ export const SECRET_LINE_BYTES_MAX = 4096;
 
 /** How often an empty, non-blocking standard input is read again: too short to be noticed. */
 export const INPUT_RETRY_MS = 10;
+
+/** The maximum certificate chain length to inspect. Real chains have two or three. */
+export const CHAIN_LENGTH_MAX = 16;

@@ -65,14 +65,6 @@ function combined(bundles: readonly Pems[], single: readonly Pems[]): Pems {
   return [...new Map(all.map((pem) => [pem.replace(/\s/g, ''), pem])).values()];
 }
 
-/** Adds the default CAs to options that verify the server and name no CA. */
-export function withSystemCas<
-  Options extends SecureContextOptions & { readonly rejectUnauthorized?: boolean | undefined },
->(options: Options): Options {
-  if (options.ca !== undefined || options.rejectUnauthorized === false) return options;
-  return { ...options, secureContext: systemContext(options) };
-}
-
 /** Cached, because parsing the CAs takes tens of milliseconds. `options.ca` adds to them. */
 export function systemContext(options: SecureContextOptions): SecureContext {
   const { ca = [], cert, key, pfx, ciphers, minVersion, maxVersion } = options;
@@ -80,7 +72,11 @@ export function systemContext(options: SecureContextOptions): SecureContext {
   const id = createHash('sha256').update(settings).digest('hex');
   const known = contexts.get(id);
   if (known !== undefined) return known;
-  const context = tls.createSecureContext({ ...options, ca: [defaultAuthorities(), ca].flat() });
+  const context = tls.createSecureContext({
+    ...options,
+    ca: [defaultAuthorities(), ca].flat(),
+    allowPartialTrustChain: true,
+  });
   if (contexts.size >= TLS_CONTEXTS_MAX) contexts.clear();
   contexts.set(id, context);
   return context;

@@ -83,3 +83,11 @@ export function sameSubjectProblem(chain: PemFile): string | undefined {
     'clients of etcd-ts refuse it: reissue it with another subject (CN), or with that extension'
   );
 }
+
+/** Other programs than Go's accept a host that is only the common name. */
+export function commonNameProblem(chain: PemFile, host: string): string | undefined {
+  const [leaf] = certificatesIn(chain);
+  if (host === '' || !leaf?.checkHost(host) || leaf.subjectAltName?.includes('DNS:'))
+    return undefined;
+  return `${chain.path} has ${host} only as its common name, so etcd-ts refuses it, as Go does: reissue it with a subjectAltName`;
+}

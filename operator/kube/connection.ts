@@ -8,9 +8,8 @@ import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
 import { must } from '../../lib/base/assert.ts';
 import { allowQuickHandshakes } from '../../lib/process/quick-handshake.ts';
-import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { type Json, textAt } from './decode.ts';
-import { keptAlive } from './kept-alive.ts';
+import { keptAlive, verifying } from './kept-alive.ts';
 import { chooseTarget, type Target } from './kubeconfig.ts';
 import { readKubeconfigs } from './kubeconfig-files.ts';
 import { hasServiceAccount, podConnection, sharesAuthority } from './own-pod.ts';
@@ -55,11 +54,11 @@ export function openConnection(kubeconfig?: string, contextName?: string): Confi
       const given: RequestOptions = { headers: {} };
       await config.applyToHTTPSOptions(given);
       given.headers = { ...given.headers, ...(await moreHeaders(target.user)) };
-      const options = server.protocol === 'https:' ? withSystemCas(given) : given;
       // The library creates an agent for each request. Use ours instead, unless a proxy is needed.
-      if (cluster.proxyUrl === undefined) return { ...options, agent };
-      if (options.agent instanceof HttpAgent) allowQuickHandshakes(options.agent);
-      return options;
+      if (cluster.proxyUrl === undefined) return { ...given, agent };
+      if (given.agent instanceof HttpAgent) allowQuickHandshakes(given.agent);
+      Object.assign(Object(given.agent).options, verifying(given));
+      return given;
     },
     close: () => agent.destroy(),
   };

@@ -4,14 +4,15 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { request as secureRequest } from 'node:https';
+import { Agent, request as secureRequest } from 'node:https';
 import { pipeline } from 'node:stream';
+import { type DialSettings, dialOptions } from '../../lib/process/tls-options.ts';
 import { TOKEN_BYTES } from './limits.ts';
 
 export interface Upstream {
   /** "127.0.0.1:40321" */
   readonly address: string;
-  readonly tls: Readonly<Record<'ca' | 'cert' | 'key' | 'servername', string>> | undefined;
+  readonly tls: DialSettings | undefined;
 }
 
 export interface ServedConsole {
@@ -25,6 +26,7 @@ export async function serveConsole(upstream: Upstream, port: number): Promise<Se
     const [given, own] = [Buffer.from(text), Buffer.from(token)];
     return given.length === own.length && timingSafeEqual(given, own);
   };
+  const agent = upstream.tls && new Agent({ keepAlive: true, ...dialOptions(upstream.tls) });
   const server = createServer((incoming, response) => {
     // Browsers share cookies between ports, and several consoles may be open.
     const name = `etcd-ts-console-${incoming.socket.localPort}`;
@@ -33,7 +35,7 @@ export async function serveConsole(upstream: Upstream, port: number): Promise<Se
       const stored = `${name}=${token}; HttpOnly; SameSite=Strict; Path=/`;
       response.writeHead(303, { location: '/', 'set-cookie': stored }).end();
     } else if (isToken(cookie?.slice(name.length + 1))) {
-      forward(upstream, incoming, response);
+      forward(upstream.address, agent, incoming, response);
     } else {
       response.writeHead(403).end('open the URL that "kubectl etcd-ts console" has printed\n');
     }
@@ -44,19 +46,21 @@ export async function serveConsole(upstream: Upstream, port: number): Promise<Se
   const close = (): void => {
     server.close();
     server.closeAllConnections();
+    agent?.destroy();
   };
   return { url: `http://127.0.0.1:${bound}/?token=${token}`, close };
 }
 
 function forward(
-  { address, tls }: Upstream,
+  address: string,
+  agent: Agent | undefined,
   incoming: IncomingMessage,
   response: ServerResponse,
 ): void {
   const { cookie: _, ...headers } = incoming.headers;
   const { hostname: host, port } = new URL(`http://${address}`);
   const options = { host, port, path: incoming.url, method: incoming.method, headers };
-  const outgoing = tls === undefined ? request(options) : secureRequest({ ...options, ...tls });
+  const outgoing = agent === undefined ? request(options) : secureRequest({ ...options, agent });
   outgoing.on('response', (answer) => {
     // A watch sends its headers long before its first event.
     response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();

@@ -106,8 +106,8 @@ async function tlsFor(
   if (secret === undefined) throw badArgs('the console uses https, but the cluster has no TLS');
   const file = await secretAt(workplace, secret);
   const place = { cluster: cluster.metadata.name, namespace: workplace.namespace, member };
-  const servername = new URL(clientUrl(place)).hostname;
-  return { ca: file('ca.crt'), cert: file('tls.crt'), key: file('tls.key'), servername };
+  const serverName = new URL(clientUrl(place)).hostname;
+  return { ca: file('ca.crt'), cert: file('tls.crt'), key: file('tls.key'), serverName };
 }
 
 function interrupted(): Promise<true> {

@@ -5,6 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { type ConnectionOptions, connect } from 'node:tls';
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
+import { dialOptions } from '../../lib/process/tls-options.ts';
 import type { Restrictions } from '../model/observed.ts';
 import { codeOf } from './error-code.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
@@ -21,10 +22,10 @@ export async function tryAccess(
   // This comes first: only once a full connection works does a failed one mean a refusal.
   const password = await needsPassword(url, tls, signal);
   if (!url.startsWith('https:')) return { certificate: false, password, 'tls-version': false };
-  const [ca, cert, key] = [tls?.ca, tls?.cert, tls?.key].map((pem) => pem && Buffer.from(pem));
+  const { ca, cert } = tls ?? {};
   const [certificate, oldVersion] = await Promise.all([
-    isRefused(url, { ca }, signal),
-    isRefused(url, { ca, cert, key, maxVersion: 'TLSv1.2' }, signal),
+    isRefused(url, dialOptions({ ca }), signal),
+    isRefused(url, dialOptions(tls, { maxVersion: 'TLSv1.2' }), signal),
   ]);
   // A certificate without a common name is no user, whether or not the port reads that name.
   const isNameless = !cert || !/^CN=./m.test(new X509Certificate(cert).subject ?? '');

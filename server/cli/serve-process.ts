@@ -51,7 +51,7 @@ export async function serve(
     );
   }
   await checkListeners(config);
-  for (const problem of checkCertificates(config)) logger.warn(problem);
+  for (const problem of await checkCertificates(config)) logger.warn(problem);
   await checkStart(config, logger);
   const manager = connectServiceManager(process.env, ALIGNED_SCHEDULER, logger);
   const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {

@@ -1,11 +1,10 @@
 // Checks that a verified certificate is not revoked and has an allowed name. Applies to both
 // inbound and outbound connections. etcd: client/pkg/transport/listener.go.
 
-import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
-import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls';
+import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
+import { chainOf, fitsHost } from '../../lib/process/certificate-checks.ts';
+import type { ServerCheck } from '../../lib/process/tls-options.ts';
 import { normalizeSerial } from './crl.ts';
-import { CHAIN_LENGTH_MAX } from './limits.ts';
 
 /** Empty or absent lists allow any name. */
 export interface AllowedNames {
@@ -33,28 +32,19 @@ export function certificateProblem(
   return allowedHostnames.some((name) => fitsHost(name, certificate)) ? undefined : NOT_ALLOWED;
 }
 
-/** The node:tls check for outbound connections: the usual host check, then these rules. */
-export function serverCheck(
+/** The node:tls check for outbound connections: `usual`, then these rules. */
+export function withRules(
+  usual: ServerCheck,
   names: AllowedNames,
   revoked: ReadonlySet<string>,
-): (host: string, certificate: PeerCertificate) => Error | undefined {
+): ServerCheck {
   return (host, certificate) => {
-    const mismatch = checkServerIdentity(host, certificate);
+    const mismatch = usual(host, certificate);
     if (mismatch !== undefined) return mismatch;
     // node:tls hands over the whole chain; its types know only the first link.
     const problem = certificateProblem(certificate as DetailedPeerCertificate, names, revoked);
     return problem === undefined ? undefined : new Error(problem);
   };
-}
-
-/** As in Go, only alternative names count, and a wildcard matches exactly one label. */
-export function fitsHost(host: string, { raw }: PeerCertificate): boolean {
-  const certificate = new X509Certificate(raw);
-  const address = host.replace(/^\[(.*)\]$/, '$1');
-  if (isIP(address) !== 0) return certificate.checkIP(address) !== undefined;
-  const name = host.replace(/\.$/, '');
-  if (name === '') return false;
-  return certificate.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
 }
 
 /** The last one where a subject has several, as Go reads it; '' without any. */
@@ -69,13 +59,6 @@ function findRevokedSerial(
   revoked: ReadonlySet<string>,
 ): string | undefined {
   if (revoked.size === 0) return undefined;
-  let certificate: DetailedPeerCertificate | undefined = leaf;
-  for (let i = 0; i < CHAIN_LENGTH_MAX && certificate !== undefined; i++) {
-    const serial = normalizeSerial(certificate.serialNumber);
-    if (revoked.has(serial)) return serial;
-    // A root is its own issuer.
-    const issuer: DetailedPeerCertificate | undefined = certificate.issuerCertificate;
-    certificate = issuer === certificate ? undefined : issuer;
-  }
-  return undefined;
+  const serials = chainOf(leaf).map(({ serialNumber }) => normalizeSerial(serialNumber));
+  return serials.find((serial) => revoked.has(serial));
 }

@@ -4,7 +4,8 @@
 import { lookup, reverse } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import { commonNameOf, fitsHost } from './certificate-rules.ts';
+import { alternativeNames, fitsHost } from '../../lib/process/certificate-checks.ts';
+import { commonNameOf } from './certificate-rules.ts';
 
 /** The names a certificate carries, as log lines print them. */
 export interface CertificateNames {
@@ -56,15 +57,11 @@ export function certificateNames(socket: TLSSocket): CertificateNames | undefine
   return certificate && namesOf(certificate);
 }
 
-// "DNS:a.example, IP Address:127.0.0.1"
-function namesOf(certificate: DetailedPeerCertificate): CertificateNames {
-  const ipAddresses: string[] = [];
-  const dnsNames: string[] = [];
-  for (const part of (certificate.subjectaltname ?? '').split(', ')) {
-    if (part.startsWith('DNS:')) dnsNames.push(part.slice(4));
-    else if (part.startsWith('IP Address:')) ipAddresses.push(part.slice(11));
-  }
-  return { ipAddresses, dnsNames };
+function namesOf({ subjectaltname }: DetailedPeerCertificate): CertificateNames {
+  return {
+    ipAddresses: alternativeNames(subjectaltname, 'IP Address'),
+    dnsNames: alternativeNames(subjectaltname, 'DNS'),
+  };
 }
 
 async function resolvesTo(host: string, dnsNames: readonly string[]): Promise<boolean> {

@@ -101,9 +101,6 @@ export const SERVER_OPTIONS: {
   highWaterMark: SOCKET_BUFFER_BYTES,
 };
 
-/** The maximum certificate chain length to inspect. Real chains have two or three. */
-export const CHAIN_LENGTH_MAX = 16;
-
 /** CAs listed in the metrics. A cluster has one or two; a public bundle has over a hundred. */
 export const AUTHORITIES_SHOWN_MAX = 16;
 /** Connected clients that the metrics name for each CA. Others follow as these leave. */

@@ -21,7 +21,7 @@ const VERSIONS: Readonly<Record<string, SecureVersion>> = {
  * The part of the secure context that does not come from files. Throws ListenError for unknown
  * names.
  */
-export function contextRules(options: TlsOptions): SecureContextOptions {
+export function contextRules(options: TlsOptions): Omit<SecureContextOptions, 'ca'> {
   const rules: SecureContextOptions = { minVersion: versionOf(options.minVersion) ?? 'TLSv1.2' };
   const maxVersion = versionOf(options.maxVersion);
   if (maxVersion !== undefined) rules.maxVersion = maxVersion;

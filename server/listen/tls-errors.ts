@@ -12,7 +12,8 @@ const VERDICTS: Readonly<Record<string, string>> = {
     'x509: certificate signed by unknown authority (it is self-signed, or has the subject of its CA and no authority key identifier)',
   CERT_HAS_EXPIRED: 'x509: certificate has expired or is not yet valid',
   CERT_NOT_YET_VALID: 'x509: certificate has expired or is not yet valid',
-  INVALID_PURPOSE: 'x509: certificate specifies an incompatible key usage',
+  INVALID_PURPOSE:
+    'x509: certificate specifies an incompatible key usage (OpenSSL needs clientAuth by name, digitalSignature among the key usages, and no nsCertType for servers)',
 };
 
 /** Codes of errors during the handshake. */

@@ -8,7 +8,9 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { ownerAdvice } from '../../lib/process/files.ts';
+import { defaultAuthorities } from '../../lib/process/system-cas.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
+import { trusting } from '../../lib/process/tls-options.ts';
 import { checkAuthorities, checkKeyPair } from '../../lib/process/tls-problems.ts';
 import { parseRevokedSerials } from './crl.ts';
 import { TLS_FILES_CHECK_MS } from './limits.ts';
@@ -16,6 +18,8 @@ import { ListenError } from './listen-error.ts';
 import { contextRules } from './tls-config.ts';
 import type { TlsMetrics } from './tls-metrics.ts';
 import type { TlsOptions } from './types.ts';
+
+type Context = Omit<SecureContextOptions, 'ca'> & { readonly ca?: Buffer };
 
 const NOTHING_REVOKED: ReadonlySet<string> = new Set();
 
@@ -28,7 +32,7 @@ export class TlsFiles {
   readonly #paths: readonly string[];
   #stamp: string;
   #checkedMs: number;
-  #context: SecureContextOptions;
+  #context: Context;
   #revoked: ReadonlySet<string>;
 
   /** Throws ListenError when the files do not make a usable pair. */
@@ -58,6 +62,11 @@ export class TlsFiles {
   /** The context for new handshakes. */
   get context(): SecureContextOptions {
     return this.#context;
+  }
+
+  /** The trusted certificates, in PEM. */
+  get authorities(): Buffer | string {
+    return this.#context.ca ?? '';
   }
 
   /** Serials of revoked certificates, upper-case hex without leading zeros. */
@@ -92,18 +101,19 @@ export class TlsFiles {
     return stamp;
   }
 
-  #readContext(): SecureContextOptions {
-    const { certFile, keyFile, trustedCaFile = '' } = this.#options;
+  #readContext(): Context {
+    const { certFile, keyFile, trustedCaFile = '', clientCertAuth } = this.#options;
     const cert = readPemFile(certFile);
     const ca = trustedCaFile === '' ? undefined : readPemFile(trustedCaFile);
     const key = readPemFile(keyFile);
     checkKeyPair({ path: certFile, bytes: cert }, { path: keyFile, bytes: key });
     if (ca !== undefined) checkAuthorities({ path: trustedCaFile, bytes: ca });
-    const context: SecureContextOptions = {
+    const trusted = ca ?? (clientCertAuth ? defaultAuthorities().join('\n') : undefined);
+    const context: Context = {
       ...contextRules(this.#options),
       cert,
       key,
-      ...(ca === undefined ? {} : { ca }),
+      ...(trusted === undefined ? {} : trusting(trusted)),
     };
     // Throws when the parts do not fit each other.
     createSecureContext(context);

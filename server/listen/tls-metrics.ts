@@ -6,8 +6,9 @@ import type { Socket } from 'node:net';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Counter, Gauge, Labels, MetricRegistry } from '../../lib/base/metrics.ts';
+import { chainOf } from '../../lib/process/certificate-checks.ts';
 import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
-import { AUTHORITIES_SHOWN_MAX, CHAIN_LENGTH_MAX, CLIENTS_SHOWN_MAX } from './limits.ts';
+import { AUTHORITIES_SHOWN_MAX, CLIENTS_SHOWN_MAX } from './limits.ts';
 
 const LOADED = {
   name: 'etcd_server_tls_certificate_expiration_timestamp_seconds',
@@ -151,15 +152,8 @@ export class TlsMetrics {
   #issuerOf(leaf: DetailedPeerCertificate | undefined): string | OtherIssuer {
     if (leaf === undefined) return 'none';
     const known = this.#loaded.get('authority')?.prints ?? [];
-    let certificate: DetailedPeerCertificate | undefined = leaf;
-    for (let i = 0; i < CHAIN_LENGTH_MAX && certificate !== undefined; i++) {
-      const print = fingerprintOf(certificate);
-      if (known.includes(print)) return print;
-      // A root is its own issuer.
-      const issuer: DetailedPeerCertificate | undefined = certificate.issuerCertificate;
-      certificate = issuer === certificate ? undefined : issuer;
-    }
-    return 'other';
+    const prints = chainOf(leaf).map(fingerprintOf);
+    return prints.find((print) => known.includes(print)) ?? 'other';
   }
 
   #labels(use: CertificateUse, fingerprint: string): Readonly<Record<string, string>> {

@@ -2,9 +2,11 @@
 // rejections. Accepted connections are passed on as ordinary sockets.
 
 import type { Socket } from 'node:net';
-import { createServer, type DetailedPeerCertificate, type Server, type TLSSocket } from 'node:tls';
+import type { DetailedPeerCertificate, Server, TLSSocket } from 'node:tls';
 import { wantsClientCertificate } from '../../lib/base/client-certificates.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import { chainProblem } from '../../lib/process/certificate-checks.ts';
+import { createTrustingServer, replaceContext } from '../../lib/process/tls-options.ts';
 import { certificateProblem } from './certificate-rules.ts';
 import { certificateNames, readCertificate, refuseSan } from './client-certificate.ts';
 import { SERVER_OPTIONS, TLS_HANDSHAKE_TIMEOUT_MS } from './limits.ts';
@@ -34,7 +36,7 @@ const ADDRESSES: WeakMap<object, string> = new WeakMap();
 export function createTlsServer(options: TlsServerOptions): Server {
   const wantsCertificate = wantsClientCertificate(options.tls);
   let { context } = options.files;
-  const server = createServer({
+  const server = createTrustingServer({
     ...SERVER_OPTIONS,
     ...context,
     ALPNProtocols: options.speaksHttp2 ? ['h2', 'http/1.1'] : ['http/1.1'],
@@ -48,9 +50,8 @@ export function createTlsServer(options: TlsServerOptions): Server {
     ADDRESSES.set(socket, printAddress(socket.remoteAddress, socket.remotePort));
     options.files.refresh();
     if (context === options.files.context) return;
-    // Established connections keep their old context.
     context = options.files.context;
-    server.setSecureContext(context);
+    replaceContext(server, context);
   });
   server.on('tlsClientError', (error: Error, socket: TLSSocket) => {
     logRejected(options, socket, explainHandshakeError(error, socket.authorizationError));
@@ -65,8 +66,7 @@ export function createTlsServer(options: TlsServerOptions): Server {
     // trigger alerts faster than it reads them.
     socket.disableRenegotiation();
     const certificate = readCertificate(socket);
-    const reason =
-      certificate && certificateProblem(certificate, options.tls, options.files.revoked);
+    const reason = certificate && refusalOf(options, certificate);
     if (reason !== undefined) reject(options, socket, reason);
     else if (options.tls.verifyClientSan === true) checkSan(options, socket, certificate);
     else accept(options, socket, certificate);
@@ -75,6 +75,15 @@ export function createTlsServer(options: TlsServerOptions): Server {
 }
 
 type Certificate = DetailedPeerCertificate | undefined;
+
+function refusalOf(
+  { tls, files }: TlsServerOptions,
+  leaf: DetailedPeerCertificate,
+): string | undefined {
+  const problem = chainProblem(leaf, 'client', files.authorities);
+  if (problem !== undefined) return `tls: failed to verify certificate: x509: ${problem}`;
+  return certificateProblem(leaf, tls, files.revoked);
+}
 
 function accept(options: TlsServerOptions, socket: TLSSocket, certificate: Certificate): void {
   options.files.metrics?.count(certificate, socket);

@@ -2,12 +2,11 @@
 // must have a valid certificate for the domain. etcd: server/etcdmain/util.go and
 // client/pkg/transport/tls.go.
 
-import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
+import { dialOptions } from '../../lib/process/tls-options.ts';
 import type { FlagValues } from '../config/flag-values.ts';
 import { type ClientEndpoint, findClientEndpoints } from '../discovery/client-endpoints.ts';
 import { CommandFailure } from './command.ts';
@@ -55,16 +54,14 @@ async function problemOf(
 ): Promise<string | undefined> {
   if (!url.startsWith('https://')) return `"${url}" is insecure`;
   const { host, port } = record;
-  const socket = connect(
-    withSystemCas({
-      host,
-      port,
-      timeout: DIAL_TIMEOUT_MS,
-      ...(isIP(domain) === 0 ? { servername: domain } : {}),
-      ALPNProtocols: ['h2'],
-      ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),
-    }),
-  );
+  const options = dialOptions({ ca, serverName: domain });
+  const socket = connect({
+    ...options,
+    host,
+    port,
+    timeout: DIAL_TIMEOUT_MS,
+    ALPNProtocols: ['h2'],
+  });
   try {
     await new Promise<void>((resolve, reject) => {
       socket.once('secureConnect', resolve);

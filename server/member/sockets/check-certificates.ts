@@ -1,44 +1,67 @@
 // Checks every certificate file of a configuration before a member starts, also those that it uses
 // only when it calls another member.
 import { messageOf } from '../../../lib/base/message-of.ts';
+import type { Role } from '../../../lib/process/certificate-checks.ts';
 import { ownerAdvice } from '../../../lib/process/files.ts';
 import { readPemFile } from '../../../lib/process/text-file.ts';
 import {
   checkAuthorities,
   checkKeyPair,
+  commonNameProblem,
   type PemFile,
   sameSubjectProblem,
 } from '../../../lib/process/tls-problems.ts';
-import type { ServerConfig, TlsConfig } from '../../config/config.ts';
+import type { EndpointUrl, ServerConfig, TlsConfig } from '../../config/config.ts';
 import { usesClientTls } from '../../config/config-security.ts';
 import { ListenError } from '../../listen/listen-error.ts';
+import { refusalOf } from './trial-handshake.ts';
 
 /** Throws for a file that cannot be used; returns warnings about certificates to reissue. */
-export function checkCertificates(config: ServerConfig): readonly string[] {
-  return [...new Set([...checkClientSide(config), ...checkSide(config.peerTls)])];
+export async function checkCertificates(config: ServerConfig): Promise<readonly string[]> {
+  const { peerTls, initialAdvertisePeerUrls } = config;
+  const ofClients = await checkClientSide(config);
+  const ofPeers = await checkSide(peerTls, initialAdvertisePeerUrls, ['server', 'client']);
+  return [...new Set([...ofClients, ...ofPeers])];
 }
 
 /** etcd: starts without reading the files if no listener needs them. */
-function checkClientSide(config: ServerConfig): readonly string[] {
+async function checkClientSide(config: ServerConfig): Promise<readonly string[]> {
   try {
-    return checkSide(config.clientTls);
+    return await checkSide(config.clientTls, config.advertiseClientUrls, ['server']);
   } catch (error) {
     if (usesClientTls(config)) throw error;
     return [`TLS is not in use, and its files are invalid: ${messageOf(error)}`];
   }
 }
 
-function checkSide(tls: TlsConfig): readonly string[] {
-  const pairs = [
-    [tls.certFile, tls.keyFile],
-    [tls.clientCertFile, tls.clientKeyFile],
-  ].filter((paths) => !paths.includes(''));
-  if (tls.trustedCaFile !== '') checkAuthorities(read(tls.trustedCaFile));
-  return pairs.flatMap(([certFile = '', keyFile = '']) => {
-    const chain = read(certFile);
-    checkKeyPair(chain, read(keyFile));
-    return sameSubjectProblem(chain) ?? [];
-  });
+async function checkSide(
+  tls: TlsConfig,
+  urls: readonly EndpointUrl[],
+  roles: readonly Role[],
+): Promise<readonly string[]> {
+  const ca = tls.trustedCaFile === '' ? undefined : read(tls.trustedCaFile);
+  if (ca !== undefined) checkAuthorities(ca);
+  const served = [tls.certFile, tls.keyFile];
+  const pairs = {
+    server: served,
+    client: tls.clientCertFile === '' ? served : [tls.clientCertFile, tls.clientKeyFile],
+  };
+  const problems: (string | undefined)[] = [];
+  for (const role of ['server', 'client'] as const) {
+    const [certFile = '', keyFile = ''] = pairs[role];
+    if (certFile === '' || keyFile === '') continue;
+    const [chain, key] = [read(certFile), read(keyFile)];
+    checkKeyPair(chain, key);
+    problems.push(sameSubjectProblem(chain));
+    if (role === 'server') problems.push(...urls.map(({ host }) => commonNameProblem(chain, host)));
+    if (!roles.includes(role)) continue;
+    const refusal = await refusalOf({ cert: chain.bytes, key: key.bytes, ca: ca?.bytes }, role);
+    problems.push(
+      refusal &&
+        `etcd-ts refuses ${certFile} as a ${role}'s certificate, so reissue it: ${refusal}`,
+    );
+  }
+  return problems.filter((problem) => problem !== undefined);
 }
 
 function read(path: string): PemFile {

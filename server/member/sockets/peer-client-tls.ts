@@ -1,12 +1,12 @@
 // Chooses the certificates with which this member calls its peers.
 
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
-import { withSystemCas } from '../../../lib/process/system-cas.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { readPemFile } from '../../../lib/process/text-file.ts';
+import { dialOptions } from '../../../lib/process/tls-options.ts';
 import type { PeerTls } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
-import { serverCheck } from '../../listen/certificate-rules.ts';
+import { withRules } from '../../listen/certificate-rules.ts';
 import { parseRevokedSerials } from '../../listen/crl.ts';
 import { contextRules } from '../../listen/tls-config.ts';
 import { TlsMetrics } from '../../listen/tls-metrics.ts';
@@ -22,18 +22,19 @@ export function peerClientTls(config: ServerConfig): PeerTls {
   const key = clientKeyFile === '' ? keyFile : clientKeyFile;
   const { srvDomain } = config.discovery;
   const rules = contextRules({ certFile, keyFile, minVersion, maxVersion, cipherSuites });
-  return () =>
-    withSystemCas({
-      ...rules,
+  return () => {
+    const settings = {
       ...(cert === '' ? {} : { cert: readPemFile(cert), key: readPemFile(key) }),
       // Self-signed certificates cannot be verified. etcd: TLSInfo.ClientConfig.
-      rejectUnauthorized: !peerTls.auto,
-      ...(trustedCaFile === '' ? {} : { ca: readPemFile(trustedCaFile) }),
+      skipVerify: peerTls.auto,
       // With SRV discovery and public CAs, peers must have a certificate for the discovery domain.
       // etcd: server/embed/config.go PeerURLsMapAndToken.
-      ...(trustedCaFile === '' && srvDomain !== '' ? { servername: srvDomain } : {}),
-      checkServerIdentity: serverCheck(peerTls, readRevoked(crlFile)),
-    });
+      ...(trustedCaFile === '' ? { serverName: srvDomain } : { ca: readPemFile(trustedCaFile) }),
+    };
+    const options = dialOptions(settings, rules);
+    const check = withRules(options.checkServerIdentity, peerTls, readRevoked(crlFile));
+    return { ...options, checkServerIdentity: check };
+  };
 }
 
 /** Shows in the metrics which certificate the next call to a peer is made with. */

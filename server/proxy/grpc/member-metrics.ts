@@ -6,7 +6,7 @@ import { request as requestHttps } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { isSecure, parseEndpoint } from '../../../client/endpoint.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
-import { withSystemCas } from '../../../lib/process/system-cas.ts';
+import { dialOptions } from '../../../lib/process/tls-options.ts';
 import { MEMBER_METRICS_MS } from '../limits.ts';
 
 /** Returns the body of the member's /metrics. Rejects if there is no response. */
@@ -21,7 +21,7 @@ export async function fetchMemberMetrics(
   const options = { ...where, path: '/metrics', signal: AbortSignal.timeout(MEMBER_METRICS_MS) };
   return await new Promise((resolve, reject) => {
     const request = isSecure(endpoint, tls !== undefined)
-      ? requestHttps({ ...options, ...withSystemCas(secureOptions(tls)), agent: false })
+      ? requestHttps({ ...options, ...dialOptions(tls), agent: false })
       : requestHttp({ ...options, agent: false });
     request.on('error', reject);
     request.on('response', (response) => {
@@ -29,14 +29,4 @@ export async function fetchMemberMetrics(
     });
     request.end();
   });
-}
-
-function secureOptions({ ca, cert, key, serverName, skipVerify }: TlsOptions = {}): object {
-  return {
-    ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),
-    ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
-    ...(key === undefined ? {} : { key: Buffer.from(key) }),
-    ...(serverName === undefined ? {} : { servername: serverName }),
-    rejectUnauthorized: skipVerify !== true,
-  };
 }

@@ -1,0 +1,113 @@
+// The checks that Go's crypto/x509 makes and OpenSSL or node:tls do not. They follow OpenSSL's own
+// verification, and only refuse.
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
+import { CHAIN_LENGTH_MAX } from './limits.ts';
+import { fingerprintOf, readBundle } from './pem-bundle.ts';
+
+export type Role = 'server' | 'client';
+
+export const ANY_PURPOSE = '2.5.29.37.0';
+const PURPOSES = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const;
+const CURVES: readonly string[] = ['P-224', 'P-256', 'P-384', 'P-521'];
+/** In DER: ECDSA and RSA with SHA-224, and the prefix of the signatures with SHA-3. */
+const UNKNOWN_SIGNATURES = ['2a8648ce3d040301', '2a864886f70d01010e', '6086480165030403'];
+/** rsaEncryption in DER. A key that is only for RSA-PSS has another identifier. */
+const RSA_KEY = '06092a864886f70d010101';
+/** The version, the serial number and the signature algorithm end within these bytes. */
+const HEAD_BYTES = 56;
+/** The field "version 3" in DER. */
+const VERSION_3 = 'a003020102';
+
+/** The leaf and its issuers. */
+export function chainOf(leaf: DetailedPeerCertificate): readonly DetailedPeerCertificate[] {
+  const chain: DetailedPeerCertificate[] = [];
+  let next: DetailedPeerCertificate | undefined = leaf;
+  // A root is its own issuer.
+  while (next !== undefined && !chain.includes(next) && chain.length < CHAIN_LENGTH_MAX) {
+    chain.push(next);
+    next = next.issuerCertificate;
+  }
+  return chain;
+}
+
+/** Why Go would refuse a chain that OpenSSL has verified against the CA file `ca`. */
+export function chainProblem(
+  leaf: DetailedPeerCertificate,
+  role: Role,
+  ca: string | Uint8Array,
+): string | undefined {
+  const chain = chainOf(leaf);
+  for (const [depth, certificate] of chain.entries()) {
+    const problem = ownProblem(certificate, role, depth > 0);
+    const signature = signatureProblem(certificate);
+    if (problem === undefined && signature === undefined) continue;
+    // Go looks no further than the first trusted certificate, and not at its signature.
+    const trusted = readBundle(Buffer.from(ca).toString()).map(fingerprintOf);
+    const end = chain.findIndex((each) => trusted.includes(fingerprintOf(each)));
+    if (end < 0 || depth < end) return problem ?? signature;
+    return depth === end ? problem : undefined;
+  }
+  return undefined;
+}
+
+function ownProblem(
+  certificate: PeerCertificate,
+  role: Role,
+  isIssuer: boolean,
+): string | undefined {
+  const { raw, ext_key_usage: purposes = [ANY_PURPOSE] } = certificate;
+  if (!purposes.includes(PURPOSES[role]) && !purposes.includes(ANY_PURPOSE)) {
+    return 'certificate specifies an incompatible key usage';
+  }
+  if (isIssuer && !certificate.ca && hasInHead(raw, VERSION_3)) {
+    return `the CA "${certificate.subject?.CN}" lacks the basic constraint CA:TRUE`;
+  }
+  if (hasKnownKey(certificate)) return undefined;
+  return 'a key in the chain is not RSA, Ed25519 or on a NIST curve';
+}
+
+function signatureProblem({ raw }: PeerCertificate): string | undefined {
+  if (!UNKNOWN_SIGNATURES.some((id) => hasInHead(raw, id))) return undefined;
+  return 'a signature in the chain does not use SHA-256, SHA-384 or SHA-512';
+}
+
+function hasInHead(raw: Buffer, hex: string): boolean {
+  return raw.subarray(0, HEAD_BYTES).includes(hex, 0, 'hex');
+}
+
+function hasKnownKey({ asn1Curve, nistCurve = '', raw }: PeerCertificate): boolean {
+  if (asn1Curve !== undefined) return CURVES.includes(nistCurve);
+  return (
+    raw.includes(RSA_KEY, 0, 'hex') ||
+    new X509Certificate(raw).publicKey.asymmetricKeyType === 'ed25519'
+  );
+}
+
+/** The alternative names of one kind. Node escapes a comma inside a name. */
+export function alternativeNames(all: string | undefined, kind: 'DNS' | 'IP Address'): string[] {
+  const parts = (all ?? '').split(', ').filter((part) => part.startsWith(`${kind}:`));
+  return parts.map((part) => part.slice(kind.length + 1));
+}
+
+/** As in Go, only alternative names count, and a wildcard matches exactly one label. */
+export function fitsHost(host: string, { raw, subjectaltname }: PeerCertificate): boolean {
+  const address = host.replace(/^\[(.*)\]$/, '$1').replace(/%.*/, '');
+  if (isIP(address) !== 0) return new X509Certificate(raw).checkIP(address) !== undefined;
+  const name = host.replace(/\.$/, '').toLowerCase();
+  const patterns = [name, name.replace(/^[^.]+\./, '*.')];
+  const names = alternativeNames(subjectaltname, 'DNS');
+  return name !== '' && names.some((each) => patterns.includes(each.toLowerCase()));
+}
+
+/** Why the certificate is not that of `host`. */
+export function hostProblem(host: string, certificate: PeerCertificate): string | undefined {
+  if (fitsHost(host, certificate)) return undefined;
+  const kind = isIP(host) === 0 ? 'DNS' : 'IP Address';
+  const names = alternativeNames(certificate.subjectaltname, kind);
+  if (names.length > 0) return `certificate is valid for ${names.join(', ')}, not ${host}`;
+  return kind === 'DNS'
+    ? `certificate is not valid for any names, but wanted to match ${host} (a common name does not count: reissue it with a subjectAltName)`
+    : `cannot validate certificate for ${host} because it doesn't contain any IP SANs`;
+}
