@@ -10,6 +10,11 @@ const SOURCES: Readonly<Record<string, readonly string[]>> = {
     'lib/process/certificate-',
     'server/listen/tls-',
   ],
+  'test/operator/kubectl/sign-in': [
+    'operator/kube/kubeconfig',
+    'operator/kube/sign-in',
+    'operator/kube/connection',
+  ],
   'test/sim/': ['server/raft/', 'server/node/', 'server/member/'],
 };
 

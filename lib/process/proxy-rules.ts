@@ -18,18 +18,23 @@ export function chooseProxy(
   setting: string,
   exempt: string,
 ): HttpProxy | undefined {
-  if (setting === '') return undefined;
-  const host = place.host.toLowerCase();
-  const rules = [...LOOPBACK, ...exempt.toLowerCase().split(',')];
-  if (host === 'localhost' || rules.some((rule) => matches(rule.trim(), host, place.port))) {
-    return undefined;
-  }
+  if (setting === '' || isExempt(place, exempt)) return undefined;
   const text = setting.includes('://') ? setting : `http://${setting}`;
   if (!URL.canParse(text)) return undefined;
   const { protocol, hostname, port, username, password } = new URL(text);
   if (protocol !== 'http:') return undefined;
   const credentials = username === '' ? undefined : decodePercents(`${username}:${password}`);
   return { host: hostname, port: Number(port || 80), credentials };
+}
+
+/** Whether the address is reached directly. Takes the value of NO_PROXY. */
+export function isExempt(
+  place: { readonly host: string; readonly port: number },
+  exempt: string,
+): boolean {
+  const host = place.host.toLowerCase();
+  const rules = [...LOOPBACK, ...exempt.toLowerCase().split(',')];
+  return host === 'localhost' || rules.some((rule) => matches(rule.trim(), host, place.port));
 }
 
 export function proxyHeaders({ credentials }: HttpProxy): Readonly<Record<string, string>> {

@@ -4,6 +4,7 @@
 
 import { maybeYamlBoolean } from '../../lib/base/yaml-boolean.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
+import { entryProblem } from './kubeconfig-rules.ts';
 
 export interface KubeconfigFile {
   readonly content: Json;
@@ -39,17 +40,16 @@ export function chooseTarget(files: readonly KubeconfigFile[], named?: string): 
   const cluster = withPaths(findEntry(files, 'cluster', nameOf(chosen['cluster'])));
   const server = textAt(cluster, 'server');
   if (!server) throw new Error(`the kubeconfig names no server for the context "${context}"`);
-  const isInsecure = maybeYamlBoolean(cluster[INSECURE]) === true;
-  const isPlain = server.startsWith('http:');
+  cluster[INSECURE] = maybeYamlBoolean(cluster[INSECURE]) === true;
   const user = withPaths(findEntry(files, 'user', nameOf(chosen['user'])));
-  return {
-    context,
-    namespace: nameOf(chosen['namespace']) || undefined,
-    // The library speaks plain HTTP only with this field.
-    cluster: { ...cluster, [INSECURE]: isInsecure || isPlain },
-    // Credentials travel unencrypted only if the file says that it is insecure.
-    user: isPlain && !isInsecure ? {} : user,
-  };
+  const problem = entryProblem(cluster, user);
+  if (problem !== undefined) throw new Error(`the kubeconfig's context "${context}" ${problem}`);
+  // Credentials never travel unencrypted. Impersonation does, for `kubectl proxy`.
+  const fields = Object.entries(user).filter(
+    ([key]) => /^https/i.test(server) || /^as\b/.test(key),
+  );
+  const namespace = nameOf(chosen['namespace']) || undefined;
+  return { context, namespace, cluster, user: Object.fromEntries(fields) };
 }
 
 function findEntry(
@@ -65,7 +65,7 @@ function findEntry(
 }
 
 /** Paths are relative to the entry's own file. Empty fields count as absent, as in Go. */
-function withPaths(entry: Entry | undefined): Json {
+function withPaths(entry: Entry | undefined): Record<string, unknown> {
   if (entry === undefined) return {};
   const { fields, file } = entry;
   const given = Object.entries(fields).filter(([, value]) => value !== null && value !== '');

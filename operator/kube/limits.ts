@@ -95,3 +95,9 @@ export const NODES_EXAMINED_MAX = 5;
 export const NODE_PODS_MAX = 500;
 /** Kubernetes supports 5,000 Nodes. */
 export const NODES_KNOWN_MAX = 5_000;
+
+/** Ends a sign-in program that nobody attends, since all requests wait for its one run. */
+export const SIGN_IN_MS = 60_000;
+
+/** As in client-go, an OpenID token is renewed this long before it expires. */
+export const ID_TOKEN_MARGIN_MS = 10_000;

@@ -2,9 +2,10 @@
 // watches. It is independent of object kinds.
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { createInterface } from 'node:readline';
 import { afterAttending } from '../../lib/base/attending.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { anySignal } from '../../lib/process/any-signal.ts';
 import { SYSTEM_TIMERS } from '../../lib/process/system-timers.ts';
 import type { Connection } from './connection.ts';
@@ -36,6 +37,7 @@ export class Rest {
   }
 
   async request(request: RestRequest): Promise<unknown> {
+    const signedIn = await this.#signIn(request.signal);
     const usualMs = request.method === 'GET' ? REQUEST_TIMEOUT_MS : WRITE_TIMEOUT_MS;
     const timeoutMs = request.timeoutMs ?? usualMs;
     const late = new AbortController();
@@ -44,7 +46,7 @@ export class Rest {
     const cancel = afterAttending(SYSTEM_TIMERS, timeoutMs, () => late.abort());
     const signal = request.signal === undefined ? deadline : anySignal([request.signal, deadline]);
     try {
-      const answer = await this.#send(request, signal);
+      const answer = await this.#send(request, signal, signedIn);
       const body = await readBody(answer);
       const status = answer.statusCode ?? 0;
       if (status < 200 || status > 299) throw errorOfAnswer(status, body, nameOf(request));
@@ -68,9 +70,10 @@ export class Rest {
     signal: AbortSignal,
     onOpened: () => void = () => {},
   ): AsyncGenerator<string, void, undefined> {
+    const signedIn = await this.#signIn(signal);
     const deadline = AbortSignal.timeout(request.timeoutMs ?? REQUEST_TIMEOUT_MS);
     const either = anySignal([signal, deadline]);
-    const answer = await this.#send(request, either);
+    const answer = await this.#send(request, either, signedIn);
     try {
       const status = answer.statusCode ?? 0;
       if (status !== 200) throw errorOfAnswer(status, await readBody(answer), nameOf(request));
@@ -84,10 +87,24 @@ export class Rest {
     }
   }
 
-  async #send(request: RestRequest, signal: AbortSignal): Promise<IncomingMessage> {
+  /** Waits for a person to sign in, for as long as that takes. Undefined if nobody is there. */
+  async #signIn(
+    signal: AbortSignal = new AbortController().signal,
+  ): Promise<RequestOptions | undefined> {
+    if (this.#connection.isAttended !== true) return undefined;
+    return await orAborted(this.#connection.requestOptions(), signal).catch((cause: unknown) => {
+      throw new KubeError(`getting credentials: ${messageOf(cause)}`, { status: 401, cause });
+    });
+  }
+
+  async #send(
+    request: RestRequest,
+    signal: AbortSignal,
+    signedIn: RequestOptions | undefined,
+  ): Promise<IncomingMessage> {
     const { server, requestOptions } = this.#connection;
     // Credentials may come from an external program, which may hang.
-    const options = await orAborted(requestOptions(), signal);
+    const options = signedIn ?? (await orAborted(requestOptions(), signal));
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
     const headers = {
       ...options.headers,
@@ -114,6 +131,7 @@ export class Rest {
       });
       sent.once('response', (answer) => {
         this.#onAnswer(request.method, answer.statusCode ?? 0);
+        if (answer.statusCode === 401) this.#connection.onUnauthorized?.();
         resolve(answer);
       });
       sent.once('error', reject);

@@ -27,7 +27,10 @@ export class Workplace {
 
   constructor(flags: FlagSet) {
     const kubeconfig = orNothing(flags.text('kubeconfig'));
-    this.#connection = openConnection(kubeconfig, orNothing(flags.text('context')));
+    this.#connection = openConnection(kubeconfig, {
+      context: orNothing(flags.text('context')),
+      isAttended: true,
+    });
     this.#rest = new Rest(this.#connection);
     const { context, namespace } = this.#connection;
     const named = context === undefined ? undefined : namespace;
@@ -38,6 +41,11 @@ export class Workplace {
       ...(context === undefined ? [] : [`--context=${context}`]),
       `--namespace=${this.namespace}`,
     ];
+  }
+
+  /** True if kubectl, too, gets its credentials from a program, which may prompt. */
+  get signsIn(): boolean {
+    return this.#connection.signsIn;
   }
 
   get isInPod(): boolean {

@@ -40,7 +40,7 @@ export const consoleCommand: Command = command(
     const [, scheme, port = DEFAULT_PORT] = listenUrlOf(cluster) ?? [];
     const member = chooseMember(cluster);
     const tls = scheme === 'https' ? await tlsFor(workplace, cluster, member) : undefined;
-    const ways = await forwardPorts(workplace.kubectlFlags, [member], Number(port));
+    const ways = await forwardPorts(workplace, [member], Number(port));
     try {
       const served = await serveConsole(
         { address: ways.addresses[0] ?? '', tls },

@@ -211,7 +211,7 @@ async function within(
     const isByName =
       workplace.canCallMembersByName ||
       (workplace.isInPod && !(await isElsewhere(cluster, { ...byName, ...timeoutsIn(args) })));
-    const ports = isByName ? undefined : await forwardPorts(workplace.kubectlFlags, members);
+    const ports = isByName ? undefined : await forwardPorts(workplace, members);
     try {
       exitCode = await use(ports ? environmentFor(ports.addresses) : byName, directory, isByName);
     } finally {

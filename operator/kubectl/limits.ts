@@ -3,7 +3,7 @@
 /** The timeout of one API server request, while a user waits. */
 export const QUESTION_MS = 30_000;
 
-/** kubectl has to find the Pod's node, and may ask a program for credentials first. */
+/** kubectl has to find the Pod's node and connect to its kubelet. */
 export const FORWARD_MS = 30_000;
 
 /** The longest Node timer: about 24 days. */

@@ -1,7 +1,10 @@
 // Reaches members from outside Kubernetes with one `kubectl port-forward` each, which supports
 // every kind of credentials and proxy. They end with the command that needs them.
 import { type ChildProcess, spawn } from 'node:child_process';
+import { isatty } from 'node:tty';
+import { writeError } from '../../lib/process/output.ts';
 import { PORTS } from '../api/names.ts';
+import type { Workplace } from './command-context.ts';
 import { FORWARD_MS } from './limits.ts';
 
 export interface Ways {
@@ -14,7 +17,7 @@ export interface Ways {
 
 /** Throws with kubectl's message if a member is unreachable. */
 export async function forwardPorts(
-  kubectlFlags: readonly string[],
+  { kubectlFlags, signsIn }: Pick<Workplace, 'kubectlFlags' | 'signsIn'>,
   members: readonly string[],
   port: number = PORTS.client,
 ): Promise<Ways> {
@@ -22,16 +25,20 @@ export async function forwardPorts(
   const close = (): void => {
     for (const child of started) child.kill();
   };
+  const ends: Promise<void>[] = [];
+  const opened: Promise<string>[] = [];
   try {
-    const opened = members.map((member) => {
+    for (const member of members) {
       const forward = ['port-forward', `pod/${member}`, '--address=127.0.0.1', `:${port}`];
       const child = spawn('kubectl', [...kubectlFlags, ...forward], {
-        stdio: ['ignore', 'pipe', 'pipe'],
+        stdio: [signsIn && isatty(0) ? 'inherit' : 'ignore', 'pipe', 'pipe'],
       });
       started.push(child);
-      return whenOpen(child, member);
-    });
-    const ends = started.map((child) => new Promise<void>((done) => child.once('close', done)));
+      ends.push(new Promise((done) => child.once('close', done)));
+      opened.push(whenOpen(child, member, signsIn));
+      // Each kubectl signs in by itself, and a person can answer only one prompt at a time.
+      if (signsIn) await opened.at(-1);
+    }
     return { addresses: await Promise.all(opened), close, ended: Promise.race(ends) };
   } catch (error) {
     close();
@@ -39,27 +46,32 @@ export async function forwardPorts(
   }
 }
 
-function whenOpen(child: ChildProcess, member: string): Promise<string> {
+/** With `signsIn`, a prompt is shown and may take any time. */
+function whenOpen(child: ChildProcess, member: string, signsIn: boolean): Promise<string> {
   return new Promise((resolve, reject) => {
     let said = '';
     const fail = (why: string): void => reject(new Error(`cannot connect to ${member}: ${why}`));
-    const timer = setTimeout(() => fail(`kubectl took more than ${FORWARD_MS} ms`), FORWARD_MS);
+    const late = (): void => fail(`kubectl took more than ${FORWARD_MS} ms`);
+    const timer = signsIn ? undefined : setTimeout(late, FORWARD_MS);
+    const show = (text: Buffer): void => writeError(text.toString());
     const hear = (text: Buffer): void => {
       said += text.toString();
       const port = /^Forwarding from 127\.0\.0\.1:(\d+) ->/m.exec(said)?.[1];
       if (port === undefined) return;
       clearTimeout(timer);
+      child.stderr?.off('data', show);
       resolve(`127.0.0.1:${port}`);
     };
     child.stdout?.on('data', hear);
     child.stderr?.on('data', hear);
+    if (signsIn) child.stderr?.on('data', show);
     child.once('error', (error) => {
       clearTimeout(timer);
       fail(`kubectl cannot be started: ${error.message}`);
     });
     child.once('close', () => {
       clearTimeout(timer);
-      fail(said.trim());
+      fail(signsIn ? 'kubectl port-forward failed' : said.trim());
     });
   });
 }

@@ -35,11 +35,11 @@ const PEM = btoa('-----BEGIN CERTIFICATE-----');
 
 it.each([
   ['token: "x"#comment', { token: 'x' }],
-  ['as-groups: [a]#comment', { 'as-groups': ['a'] }],
+  ['list: [a]#comment', { list: ['a'] }],
   ['extra: !!set {a}', { extra: { a: null } }],
-  ['script: |\n  echo [\n    b\nas-groups: [\na]', { script: 'echo [\n  b\n', 'as-groups': ['a'] }],
+  ['script: |\n  echo [\n    b\nlist: [\na]', { script: 'echo [\n  b\n', list: ['a'] }],
   ['token: !!binary eA==', { token: 'x' }],
-  [`client-certificate-data: !!binary ${PEM}`, { 'client-certificate-data': PEM }],
+  [`client-key-data: !!binary ${PEM}`, { 'client-key-data': PEM }],
   ['token: x\ntoken: "y"#comment', { token: 'y' }],
 ])('reads the user %j', (text, user) => {
   expect(targetOf(text).user).toEqual(user);
