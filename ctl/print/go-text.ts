@@ -17,7 +17,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** The longest form of a byte is \xNN. */
-const FORM_BYTES_MAX = 4;
+const LONGEST_FORM_BYTES = 4;
 
 /** The form of each byte that is not part of a longer character. */
 const BYTE_FORMS: readonly Uint8Array[] = Array.from({ length: 256 }, (_, byte) =>
@@ -29,7 +29,7 @@ export function quoted(text: string | Uint8Array): string {
   if (typeof text === 'string') return `"${escapedText(text)}"`;
   const bytes = Buffer.from(text.buffer, text.byteOffset, text.length);
   if (!isAscii(bytes) && isUtf8(bytes)) return quoted(bytes.toString());
-  const out = Buffer.allocUnsafe(FORM_BYTES_MAX * bytes.length);
+  const out = Buffer.allocUnsafe(LONGEST_FORM_BYTES * bytes.length);
   let end = 0;
   for (let at = 0, size = 0; at < bytes.length; at += size) {
     size = characterSize(bytes, at);

@@ -282,8 +282,8 @@ export const PROMPT_WRITE_MS_MAX = 500;
 export const PACING_MS = 100;
 
 /**
- * The bytes of paced writes in a turn of all voters together: 3 ms of work, with the events of three
- * API servers. A socket takes about 1.5 MB in a turn, however long the turn is.
+ * The bytes of paced writes in a turn of all voters together: 3 ms of work, with the events of
+ * three API servers. A socket takes about 1.5 MB in a turn, however long the turn is.
  */
 export const PACED_TURN_BYTES: number = 256 * 1024;
 
