@@ -197,6 +197,8 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'etcd-ts/operator/api': ['test'],
   vitest: ['test', '.'],
   rolldown: ['scripts', 'test'],
+  'tar-stream': ['scripts'],
+  protobufjs: ['scripts'],
   preact: ['console'],
   '@codemirror/commands': ['console'],
   '@codemirror/lang-json': ['console'],

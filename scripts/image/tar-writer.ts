@@ -1,6 +1,8 @@
-// Streams a tar archive (POSIX ustar). Sorted entries, a fixed timestamp and numeric owners make
-// the bytes and the layer digest reproducible.
-import { createReadStream, statSync } from 'node:fs';
+// Streams a tar archive. Sorted entries, a fixed timestamp and numeric owners make the bytes and
+// the layer digest reproducible.
+import { readFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import { type Header, type Pack, pack } from 'tar-stream';
 
 interface Placed {
   /** Absolute, as it will be in the image. */
@@ -16,13 +18,6 @@ export type Entry =
   | (Placed & { readonly kind: 'copy'; readonly mode: number; readonly source: string })
   | (Placed & { readonly kind: 'link'; readonly target: string });
 
-const BLOCK_BYTES = 512;
-const NAME_BYTES = 100;
-const PREFIX_BYTES = 155;
-/** Eleven octal digits. */
-const SIZE_MAX = 8 ** 11 - 1;
-const TYPE_FLAGS = { file: '0', copy: '0', link: '2', directory: '5' } as const;
-
 /** Sorts by path and adds missing parent directories. For duplicate paths, the last entry wins. */
 export function completeEntries(entries: readonly Entry[]): readonly Entry[] {
   const byPath = new Map<string, Entry>();
@@ -37,71 +32,30 @@ export function completeEntries(entries: readonly Entry[]): readonly Entry[] {
   return [...byPath.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
-export async function* tarChunks(entries: readonly Entry[]): AsyncGenerator<Buffer> {
+export function tarChunks(entries: readonly Entry[]): AsyncIterable<Buffer> {
+  const archive = pack();
+  fill(archive, entries).catch((error: Error) => archive.destroy(error));
+  return archive as AsyncIterable<Buffer>;
+}
+
+async function fill(archive: Pack, entries: readonly Entry[]): Promise<void> {
   for (const entry of completeEntries(entries)) {
-    const size = sizeOf(entry);
-    yield tarHeader(entry, size);
-    if (entry.kind === 'file') yield Buffer.from(entry.content);
-    if (entry.kind === 'copy') yield* fileChunks(entry.source, size);
-    yield Buffer.alloc((BLOCK_BYTES - (size % BLOCK_BYTES)) % BLOCK_BYTES);
+    const content = await contentOf(entry);
+    await promisify((done: () => void) => archive.entry(headerOf(entry), content, done))();
   }
-  yield Buffer.alloc(2 * BLOCK_BYTES);
+  archive.finalize();
 }
 
-function sizeOf(entry: Entry): number {
-  if (entry.kind === 'file') return Buffer.byteLength(entry.content);
-  return entry.kind === 'copy' ? statSync(entry.source).size : 0;
+function contentOf(entry: Entry): Promise<Buffer> | Buffer | string {
+  if (entry.kind === 'copy') return readFile(entry.source);
+  return entry.kind === 'file' ? entry.content : '';
 }
 
-async function* fileChunks(source: string, size: number): AsyncGenerator<Buffer> {
-  let read = 0;
-  for await (const chunk of createReadStream(source)) {
-    if (!Buffer.isBuffer(chunk)) throw new TypeError('a stream without encoding gives buffers');
-    read += chunk.length;
-    yield chunk;
-  }
-  // The header is already written, so a different size would corrupt the rest of the archive.
-  if (read !== size) throw new Error(`${source} changed while it was read`);
-}
-
-export function tarHeader(entry: Entry, size: number): Buffer {
-  if (size > SIZE_MAX) throw new Error(`${entry.path} is too big for a tar archive`);
-  const header = Buffer.alloc(BLOCK_BYTES);
-  const { name, prefix } = splitName(entry);
-  const owner = entry.owner ?? 0;
-  header.write(name, 0);
-  header.write(octal(entry.kind === 'link' ? 0o777 : entry.mode, 8), 100);
-  header.write(octal(owner, 8), 108);
-  header.write(octal(owner, 8), 116);
-  header.write(octal(size, 12), 124);
-  header.write(octal(0, 12), 136);
-  header.write(TYPE_FLAGS[entry.kind], 156);
-  if (entry.kind === 'link') {
-    if (Buffer.byteLength(entry.target) > NAME_BYTES)
-      throw new Error(`${entry.target} is too long`);
-    header.write(entry.target, 157);
-  }
-  header.write('ustar\u000000', 257);
-  header.write(prefix, 345);
-  // The sum counts its own field as spaces.
-  header.fill(' ', 148, 156);
-  const sum = header.reduce((total, byte) => total + byte, 0);
-  header.write(`${sum.toString(8).padStart(6, '0')}\0 `, 148);
-  return header;
-}
-
-function octal(value: number, width: number): string {
-  return `${value.toString(8).padStart(width - 1, '0')}\0`;
-}
-
-/** A long path is split at a slash into a prefix of 155 and a name of 100 bytes. */
-function splitName(entry: Entry): { readonly name: string; readonly prefix: string } {
-  const path = entry.path.slice(1) + (entry.kind === 'directory' ? '/' : '');
-  if (Buffer.byteLength(path) <= NAME_BYTES) return { name: path, prefix: '' };
-  for (let at = path.indexOf('/'); at !== -1; at = path.indexOf('/', at + 1)) {
-    const [prefix, name] = [path.slice(0, at), path.slice(at + 1)];
-    const fits = Buffer.byteLength(name) <= NAME_BYTES && Buffer.byteLength(prefix) <= PREFIX_BYTES;
-    if (fits && name !== '') return { name, prefix };
-  }
-  throw new Error(`${entry.path} is too long for a tar archive`);
+function headerOf(entry: Entry): Partial<Header> & Pick<Header, 'name'> {
+  const { path, owner = 0 } = entry;
+  const header = { name: path.slice(1), uid: owner, gid: owner, mtime: new Date(0) };
+  if (entry.kind === 'link')
+    return { ...header, type: 'symlink', mode: 0o777, linkname: entry.target };
+  if (entry.kind !== 'directory') return { ...header, mode: entry.mode };
+  return { ...header, type: 'directory', mode: entry.mode, name: `${header.name}/` };
 }

@@ -6,12 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  completeEntries,
-  type Entry,
-  tarChunks,
-  tarHeader,
-} from '../../../scripts/image/tar-writer.ts';
+import { completeEntries, type Entry, tarChunks } from '../../../scripts/image/tar-writer.ts';
 
 const LONG = `/${'a'.repeat(80)}/${'b'.repeat(60)}/${'c'.repeat(90)}.js`;
 
@@ -76,16 +71,10 @@ describe('tarChunks', () => {
     expect(await bytesOf(entries.toReversed())).toEqual(await bytesOf(entries));
   });
 
-  it('refuses names that do not fit instead of cutting them', () => {
-    const path = `/${'a'.repeat(101)}`;
-    expect(() => tarHeader({ kind: 'file', path, mode: 0o644, content: '' }, 0)).toThrow(
-      'too long',
-    );
-    const link = { kind: 'link', path: '/a', target: 'b'.repeat(101) } as const;
-    expect(() => tarHeader(link, 0)).toThrow('too long');
-    expect(() => tarHeader({ kind: 'file', path: '/a', mode: 0, content: '' }, 2 ** 33)).toThrow(
-      'too big',
-    );
+  it('fails if a source cannot be read', async () => {
+    const source = join(folder, 'missing');
+    const entries = [{ kind: 'copy', path: '/a', mode: 0o644, source }];
+    await expect(bytesOf(entries)).rejects.toThrow('ENOENT');
   });
 });
 
