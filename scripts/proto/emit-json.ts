@@ -29,9 +29,9 @@ export function emitJsonTable(schemas: readonly Schema[]): string {
     text += `    kind: '${kind}',\n    routes: [${list}],\n  },\n`;
   }
   text += '];\n\nexport const MESSAGES: Readonly<Record<string, MessageText>> = {\n';
-  for (const { type, owner } of found.values()) {
+  for (const { type } of found.values()) {
     if (type.kind !== 'message') continue;
-    const lines = type.fields.map((field) => `    '${fieldText(field, owner)}',\n`).join('');
+    const lines = type.fields.map((field) => `    '${fieldText(field)}',\n`).join('');
     text += lines === '' ? `  ${type.name}: [],\n` : `  ${type.name}: [\n${lines}  ],\n`;
   }
   text += '};\n\nexport const ENUMS: Readonly<Record<string, EnumText>> = {\n';
@@ -44,9 +44,9 @@ export function emitJsonTable(schemas: readonly Schema[]): string {
 }
 
 /** "number name type", followed by "repeated" or the full name of its oneof. */
-function fieldText(field: Field, owner: Schema): string {
+function fieldText(field: Field): string {
   const { number, name, type, repeated, oneof } = field;
-  const oneofName = oneof === undefined ? '' : ` ${owner.package}.${oneof.replace('/', '.')}`;
+  const oneofName = oneof === undefined ? '' : ` ${oneof}`;
   return `${number} ${name} ${type}${repeated ? ' repeated' : oneofName}`;
 }
 

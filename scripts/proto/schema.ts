@@ -1,5 +1,7 @@
-// Parses the subset of .proto that our files use: one declaration per line, with annotations in
-// trailing comments that control the generated TypeScript (@id, @always, @zero, @presence).
+// Reads our .proto files into the form that the generators use. Annotations in trailing comments
+// control the generated TypeScript (@id, @always, @zero, @presence).
+
+import protobuf from 'protobufjs';
 
 export interface Field {
   /** As in the .proto file. */
@@ -9,6 +11,7 @@ export interface Field {
   readonly number: number;
   readonly type: string;
   readonly repeated: boolean;
+  /** The full name of its oneof. */
   readonly oneof: string | undefined;
   readonly marks: ReadonlySet<string>;
 }
@@ -47,10 +50,6 @@ export interface Schema {
   readonly methods: Method[];
 }
 
-const METHOD = /^rpc (\w+)\((stream )?(\w+)\) returns \((stream )?(\w+)\);(?: \/\/ POST (.*))?$/;
-
-const FIELD = /^(optional |repeated )?([\w.]+) (\w+) = (\d+);(?:\s*\/\/\s*(.*))?$/;
-
 /** lowerCamelCase of a .proto name; acronyms become words: grantedTTL -> grantedTtl, member_ID -> memberId. */
 export function propertyName(name: string): string {
   const words = name.split(/_|(?<=[a-z0-9])(?=[A-Z])/).map((word) => word.toLowerCase());
@@ -61,98 +60,65 @@ function capitalised(word: string): string {
   return word.slice(0, 1).toUpperCase() + word.slice(1);
 }
 
-interface Scope {
-  readonly kind: 'message' | 'enum' | 'oneof' | 'service';
-  readonly name: string;
-}
-
-/** Parses one file; throws with the line on anything it does not know. */
+/** Throws with the line of a syntax error. */
 export function parseSchema(file: string, text: string): Schema {
-  let syntax: Schema['syntax'] = 'proto3';
-  let packageName = '';
-  const imports: string[] = [];
-  const types: (Message | EnumType)[] = [];
-  const methods: Method[] = [];
-  const scopes: Scope[] = [];
-  for (const raw of text.split('\n')) {
-    const line = raw.trim();
-    const scope = scopes.at(-1);
-    if (line === '' || line.startsWith('//')) continue;
-    if (line.startsWith('package ')) {
-      packageName = line.slice('package '.length, -1);
-    } else if (line === '}') {
-      scopes.pop();
-    } else if (scope?.kind === 'service') {
-      methods.push(parseMethod(file, line, `${packageName}.${scope.name}`));
-    } else if (line.startsWith('syntax = ')) {
-      syntax = line.includes('proto2') ? 'proto2' : 'proto3';
-    } else if (line.startsWith('import ')) {
-      imports.push(line.slice('import "'.length, -'";'.length));
-    } else if (line.endsWith('{')) {
-      scopes.push(openScope(file, line, scopes, types));
-    } else {
-      addMember(file, line, scope, types);
-    }
-  }
-  if (scopes.length > 0) throw new Error(`${file}: unclosed ${scopes.at(-1)?.name}`);
-  return { file, syntax, package: packageName, imports, types, methods };
-}
-
-function parseMethod(file: string, line: string, service: string): Method {
-  const match = METHOD.exec(line);
-  if (match === null) throw new Error(`${file}: ${line}`);
-  const [, name = '', asks, request = '', answers, response = '', paths = ''] = match;
+  const options = { keepCase: true, alternateCommentMode: true, preferTrailingComment: true };
+  const { root, package: packageName = '', imports = [] } = protobuf.parse(text, options);
+  const declared = root.define(packageName).nestedArray;
   return {
-    path: `/${service}/${name}`,
-    request,
-    response,
-    kind: asks !== undefined ? 'bidi' : answers !== undefined ? 'serverStream' : 'unary',
-    routes: paths === '' ? [] : paths.split(' '),
+    file,
+    syntax: text.includes('syntax = "proto2"') ? 'proto2' : 'proto3',
+    package: packageName,
+    imports,
+    types: declared.flatMap(typesOf),
+    methods: declared.flatMap((one) =>
+      one instanceof protobuf.Service ? one.methodsArray.map(methodOf) : [],
+    ),
   };
 }
 
-function openScope(
-  file: string,
-  line: string,
-  scopes: readonly Scope[],
-  types: (Message | EnumType)[],
-): Scope {
-  const match = /^(message|enum|oneof|service) (\w+) \{$/.exec(line);
-  const kind = match?.[1] as Scope['kind'] | undefined;
-  const short = match?.[2];
-  if (kind === undefined || short === undefined) throw new Error(`${file}: ${line}`);
-  // A nested enum called just "Type" borrows the name of its message.
-  const name = short === 'Type' ? `${scopes.at(-1)?.name ?? ''}Type` : short;
-  if (kind === 'message') types.push({ kind, name, fields: [] });
-  if (kind === 'enum') types.push({ kind, name, values: [], names: [] });
-  return kind === 'oneof' ? { kind, name: `${scopes.at(-1)?.name}/${name}` } : { kind, name };
+/** A message comes before its nested types. */
+function typesOf(declared: protobuf.ReflectionObject): (Message | EnumType)[] {
+  const name = typeName(declared.name, declared.parent);
+  if (declared instanceof protobuf.Type) {
+    const fields = declared.fieldsArray.map(fieldOf);
+    return [{ kind: 'message', name, fields }, ...declared.nestedArray.flatMap(typesOf)];
+  }
+  if (!(declared instanceof protobuf.Enum)) return [];
+  const values = Object.entries(declared.values).map(([key, value]): [string, number] => [
+    propertyName(key),
+    value,
+  ]);
+  return [{ kind: 'enum', name, values, names: Object.keys(declared.values) }];
 }
 
-function addMember(
-  file: string,
-  line: string,
-  scope: Scope | undefined,
-  types: (Message | EnumType)[],
-): void {
-  const owner = types.find((type) => type.name === scope?.name.split('/')[0]);
-  if (owner?.kind === 'enum') {
-    const match = /^(\w+) = (\d+);$/.exec(line);
-    if (match === null) throw new Error(`${file}: ${line}`);
-    owner.values.push([propertyName(match[1] ?? ''), Number(match[2])]);
-    owner.names.push(match[1] ?? '');
-    return;
-  }
-  const match = FIELD.exec(line);
-  if (owner === undefined || match === null) throw new Error(`${file}: ${line}`);
-  const [, label, type = '', name = '', number, comment = ''] = match;
-  const short = type.slice(type.lastIndexOf('.') + 1);
-  owner.fields.push({
+function fieldOf(field: protobuf.Field): Field {
+  const { name, id, type, repeated, partOf, parent, comment } = field;
+  if (field.map) throw new Error(`${name} is a map, which the generators do not support`);
+  return {
     name,
     property: propertyName(name),
-    number: Number(number),
-    type: short === 'Type' ? `${owner.name}Type` : short,
-    repeated: label === 'repeated ',
-    oneof: scope?.kind === 'oneof' ? scope.name : undefined,
-    marks: new Set(comment.match(/@\w+/g) ?? []),
-  });
+    number: id,
+    type: typeName(type, parent),
+    repeated,
+    oneof: partOf?.fullName.slice(1),
+    marks: new Set(comment?.match(/@\w+/g)),
+  };
+}
+
+/** Without its package. A nested enum called just "Type" borrows the name of its message. */
+function typeName(written: string, parent: protobuf.Namespace | null): string {
+  const short = written.slice(written.lastIndexOf('.') + 1);
+  return short === 'Type' ? `${parent?.name}Type` : short;
+}
+
+function methodOf(method: protobuf.Method): Method {
+  const { parent, name, requestStream, responseStream, comment } = method;
+  return {
+    path: `/${parent?.fullName.slice(1)}/${name}`,
+    request: method.requestType,
+    response: method.responseType,
+    kind: requestStream ? 'bidi' : responseStream ? 'serverStream' : 'unary',
+    routes: /^POST (.*)/.exec(comment ?? '')?.[1]?.split(' ') ?? [],
+  };
 }

@@ -56,7 +56,8 @@ describe('property names', () => {
 
 describe('sources', () => {
   it('refuses a line it does not know', () => {
-    expect(() => parseSchema('x.proto', 'message A {\n  map<string, B> m = 1;\n}')).toThrow('map<');
-    expect(() => parseSchema('x.proto', 'message A {')).toThrow('unclosed A');
+    const parse = (text) => () => parseSchema('x.proto', `package x;\nmessage A {\n${text}`);
+    expect(parse('map<string, B> m = 1;\n}')).toThrow('m is a map');
+    expect(parse('optional B m 1;\n}')).toThrow('line 3');
   });
 });
