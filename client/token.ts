@@ -40,19 +40,20 @@ export type Authenticator = (
   options: CallOptions,
 ) => Promise<{ readonly token: string }>;
 
-export class PasswordTokens implements TokenSource {
-  readonly #request: AuthenticateRequest;
-  readonly #authenticate: Authenticator;
+/** Runs one login at a time, and keeps its token until that is refused. */
+export class SharedToken implements TokenSource {
+  readonly #logIn: (options: CallOptions) => Promise<string | undefined>;
   #current: Promise<string | undefined> | undefined;
   /** The resolved value of `#current`. */
   #fetched: string | undefined;
   #isFetching = false;
 
-  constructor(request: AuthenticateRequest, authenticate: Authenticator) {
-    this.#request = request;
-    this.#authenticate = authenticate;
-    this.#current = undefined;
-    this.#fetched = undefined;
+  constructor(logIn: (options: CallOptions) => Promise<string | undefined>) {
+    this.#logIn = logIn;
+  }
+
+  get isAnonymous(): boolean {
+    return this.#fetched === undefined;
   }
 
   token(options: CallOptions = {}): Promise<string | undefined> {
@@ -70,17 +71,28 @@ export class PasswordTokens implements TokenSource {
     this.#fetched = undefined;
     this.#isFetching = true;
     try {
-      const { token } = await this.#authenticate(AUTHENTICATE, this.#request, options);
-      this.#fetched = token;
-      return token;
+      this.#fetched = await this.#logIn(options);
+      return this.#fetched;
     } catch (error) {
-      // A client with credentials also works before authentication is enabled.
-      if (isEtcdError(error) && error.code === 'authNotEnabled') return undefined;
       this.#current = undefined;
       throw error;
     } finally {
       this.#isFetching = false;
     }
+  }
+}
+
+export class PasswordTokens extends SharedToken {
+  constructor(request: AuthenticateRequest, authenticate: Authenticator) {
+    super(async (options) => {
+      try {
+        return (await authenticate(AUTHENTICATE, request, options)).token;
+      } catch (error) {
+        // A client with credentials also works before authentication is enabled.
+        if (isEtcdError(error) && error.code === 'authNotEnabled') return undefined;
+        throw error;
+      }
+    });
   }
 }
 

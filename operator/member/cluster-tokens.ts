@@ -3,7 +3,7 @@
 // accepted.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
-import type { TokenSource } from '../../client/token.ts';
+import { SharedToken, type TokenSource } from '../../client/token.ts';
 import { ROOT } from '../api/auth.ts';
 import type { MemberLogin } from '../model/observed.ts';
 import { codeOf } from './error-code.ts';
@@ -27,9 +27,9 @@ export interface Way {
 export class ClusterTokens implements TokenSource {
   way: Way;
   readonly #passwordOf: PasswordSource;
-  #current: Promise<string | undefined> | undefined;
-  /** The resolved value of `#current`. */
-  #fetched: string | undefined;
+  readonly #shared: SharedToken = new SharedToken(() => this.#logIn());
+  /** A certificate's calls go without a token until one is refused. */
+  #triesCertificate: boolean;
   /**
    * Root's old password is tried right after its new one. It is what can set the new one, and give
    * the operator's own user its role.
@@ -39,36 +39,22 @@ export class ClusterTokens implements TokenSource {
   constructor(way: Way, passwordOf: PasswordSource) {
     this.way = way;
     this.#passwordOf = passwordOf;
-    this.#current = way.login.isCertified ? Promise.resolve(undefined) : undefined;
-    this.#fetched = undefined;
+    this.#triesCertificate = way.login.isCertified;
     this.#accepted = undefined;
   }
 
   token(): Promise<string | undefined> {
-    this.#current ??= this.#fetch();
-    return this.#current;
+    return this.#triesCertificate ? Promise.resolve(undefined) : this.#shared.token();
   }
 
-  forget(refused: string | undefined = this.#fetched): boolean {
-    if (refused === this.#fetched) this.#current = undefined;
-    return true;
+  forget(refused?: string): boolean {
+    this.#triesCertificate = false;
+    return this.#shared.forget(refused);
   }
 
   /** Called when authentication is enabled, so that an anonymous client logs in. */
   wake(): void {
-    const { isCertified } = this.way.login;
-    if (this.#fetched === undefined && !isCertified) this.#current = undefined;
-  }
-
-  async #fetch(): Promise<string | undefined> {
-    this.#fetched = undefined;
-    try {
-      this.#fetched = await this.#logIn();
-      return this.#fetched;
-    } catch (error) {
-      this.#current = undefined;
-      throw error;
-    }
+    if (this.#shared.isAnonymous && !this.way.login.isCertified) this.forget();
   }
 
   async #logIn(): Promise<string | undefined> {
