@@ -75,7 +75,8 @@ async function readPassword(user: string): Promise<string> {
     ? await askSecret(`New password of ${user}: `)
     : decodeText(await readInput()).replace(/[\r\n]+$/, '');
   if (password === '') throw badArgs('empty password');
-  if (password.includes('\ufffd')) throw badArgs('the password is not UTF-8 text');
+  if (password.includes('\ufffd') || password.includes('\0'))
+    throw badArgs('the password is not UTF-8 text');
   if (/[\r\n]/.test(password)) throw badArgs('the password has more than one line');
   if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     throw badArgs(`the password is longer than ${PASSWORD_BYTES_MAX} bytes`);

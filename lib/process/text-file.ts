@@ -1,14 +1,13 @@
-// Reads text as editors save it: UTF-8 or UTF-16, with or without a byte order mark.
+// Reads text as editors save it: UTF-8, or UTF-16 with a byte order mark.
 import { readFile } from 'node:fs/promises';
 import { readNamedFile } from './files.ts';
 
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-/** By the byte order mark; without one, by the zero bytes that ASCII letters have in UTF-16. */
-export function encodingOf([a, b, c, d]: Uint8Array): TextEncoding {
-  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return 'utf-16le';
-  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return 'utf-16be';
-  return 'utf-8';
+/** By the byte order mark, which TextDecoder removes but does not follow. */
+export function encodingOf([a, b]: Uint8Array): TextEncoding {
+  if (a === 0xff && b === 0xfe) return 'utf-16le';
+  return a === 0xfe && b === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 /** Without the byte order mark, and with "\n" for Windows' line endings. */

@@ -95,6 +95,7 @@ export function readRootPassword(config: ServerConfig, given: RootPassword): str
       '',
     );
     if (password === '') throw new Error('the password is empty');
+    if (password.includes('\0')) throw new Error('it has zero bytes; save the file as UTF-8');
     createPasswords(config).checkLength(password);
     return password;
   } catch (cause) {

@@ -19,8 +19,6 @@ it.each([
   ['UTF-8 with a mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16LE with a mark', utf16(`\ufeff${TEXT}`)],
   ['UTF-16BE with a mark', utf16(`\ufeff${TEXT}`).swap16()],
-  ['UTF-16LE', utf16(TEXT)],
-  ['UTF-16BE', utf16(TEXT).swap16()],
 ])('reads %s', (_, bytes) => expect(decodeText(bytes)).toBe('name: é\nx: 1\n'));
 
 const read = (name: string) => readFileSync(new URL(`../../fixtures/tls/${name}`, import.meta.url));

@@ -91,6 +91,14 @@ it('refuses a restored database without users before it converts it', async () =
   expect(readdirSync(`${restored.dataDir}/member`)).toEqual(['snap', 'wal']);
 });
 
+it('refuses a password file in UTF-16 without a byte order mark', async () => {
+  const { member } = await prepare();
+  const file = `${member.dataDir}/password`;
+  mkdirSync(member.dataDir, { recursive: true });
+  writeFileSync(file, 'secret', 'utf16le');
+  await expect(member.restart({ ETCD_ROOT_PASSWORD_FILE: file })).rejects.toThrow('zero bytes');
+});
+
 it('refuses one of three while the cluster is open, and not once the others have closed it', () =>
   TestCluster.run({ size: 2, args: ['--bcrypt-cost=4'] }, async (cluster) => {
     const env: NodeJS.ProcessEnv = {};
