@@ -116,9 +116,9 @@ async function withStore(
 ): Promise<void> {
   const directory = join(dataDir, 'member/rocks');
   if (!existsSync(directory)) {
-    const isOfGo = existsSync(join(dataDir, 'member/snap/db'));
-    const what = isOfGo
-      ? 'was written by a Go etcd: use its etcdutl'
+    const hasBbolt = existsSync(join(dataDir, 'member/snap/db'));
+    const what = hasBbolt
+      ? "has only etcd's database file, from a Go etcd or a restore: use Go's etcdutl, or start the member once"
       : 'is not the data directory of a member';
     throw new ExitError(Exit.error, `${dataDir} ${what}`);
   }
