@@ -195,8 +195,10 @@ describe('three members', () => {
     }),
   );
 
+  const peerTls = { peerScheme: 'https', args: [...args, '--peer-auto-tls'] } as const;
+
   it('give their tokens to a replacement, and to no backup', () =>
-    TestCluster.run({ size: 3, users, args }, async (cluster) => {
+    TestCluster.run({ size: 3, users, ...peerTls }, async (cluster) => {
       const [leader] = await cluster.leaderFirst();
       const ann = await login(leader, 'ann');
       await outrunLog(leader);
