@@ -183,8 +183,6 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@opentelemetry/sdk-trace-base': ['server/tracing'],
   '@kubernetes/client-node': ['operator/kube', 'test'],
   'pprof-format': ['server/http'],
-  'lru-cache': ['server/proxy'],
-  '@flatten-js/interval-tree': ['server/proxy'],
   croner: ['operator/controller'],
   '@peculiar/asn1-schema': ['operator/certificates', 'test'],
   '@peculiar/asn1-x509': ['operator/certificates', 'test'],

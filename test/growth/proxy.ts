@@ -121,13 +121,10 @@ export const PROXY_AXES: readonly Axis[] = [
     name: `calls in a proxy for a write, by the ${state} reads`,
     n: 200,
     cost: (n: number) => {
-      const cache = new RangeCache(
-        { entriesMax: n, bytesMax: 1e9, ageMsMax: 1000 },
-        { monotonicMs: () => 1 },
-      );
+      const cache = new RangeCache({ entriesMax: n, bytesMax: 1e9, ageMsMax: 1000 });
       for (let i = 0; i < n; i++) {
         const read = cache.begin(createRangeRequest(rangeOf(`${i}/`, i % 2 === 0)), '');
-        if (state === 'cached') cache.end(read, EMPTY_BYTES);
+        if (state === 'cached') cache.end(read, EMPTY_BYTES, 0);
       }
       return proxyCalls(() => {
         for (let i = 0; i < 100; i++) cache.invalidate(rangeOf(`${i}-`, i % 2 === 0));
@@ -166,7 +163,7 @@ function rangeOf(text: string, isPrefix: boolean) {
   return { key: Buffer.from(text), rangeEnd: Buffer.from(isPrefix ? `${text}~` : '') };
 }
 
-/** How often V8 sees any function of the proxy or its libraries called during `run`. */
+/** How often V8 sees any function of the proxy called during `run`. */
 async function proxyCalls(run: () => unknown): Promise<number> {
   const session = new Session();
   session.connect();
@@ -177,7 +174,7 @@ async function proxyCalls(run: () => unknown): Promise<number> {
     const { result } = await session.post('Profiler.takePreciseCoverage');
     await session.post('Profiler.stopPreciseCoverage');
     return result
-      .filter(({ url }) => /server\/proxy\/grpc|interval-tree|lru-cache/.test(url))
+      .filter(({ url }) => url.includes('/server/proxy/grpc/'))
       .flatMap(({ functions }) => functions)
       .reduce((sum, { ranges }) => sum + ranges[0].count, 0);
   } finally {

@@ -71,16 +71,14 @@ export function createGrpcProxy(options: GrpcProxyOptions): GrpcProxy {
   grpc.register(
     createKvProxy({
       upstream,
+      clock: SYSTEM_CLOCK,
       metrics,
       keySpace,
-      cache: new RangeCache(
-        {
-          entriesMax: CACHE_ENTRIES_MAX,
-          bytesMax: CACHE_BYTES_MAX,
-          ageMsMax: CACHE_AGE_MS_MAX,
-        },
-        SYSTEM_CLOCK,
-      ),
+      cache: new RangeCache({
+        entriesMax: CACHE_ENTRIES_MAX,
+        bytesMax: CACHE_BYTES_MAX,
+        ageMsMax: CACHE_AGE_MS_MAX,
+      }),
       turns: new ReadTurns(),
       ordered: options.serializableOrdering ? new OrderedReads(upstream) : undefined,
       leasing,

@@ -3,6 +3,7 @@
 
 import type { KeySpace } from '../../../client/key-space.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
 import {
   createRequestOp,
   createTxnResponse,
@@ -42,6 +43,7 @@ import { tokenOf, type Upstream, unaryHandler } from './upstream.ts';
 
 export interface KvProxyDeps {
   readonly upstream: Upstream;
+  readonly clock: Clock;
   readonly cache: RangeCache;
   readonly turns: ReadTurns;
   readonly metrics: ProxyMetrics;
@@ -79,7 +81,7 @@ export function createKvProxy(deps: KvProxyDeps): ServiceTable {
 }
 
 async function range(deps: KvProxyDeps, call: UnaryCall, given: Uint8Array): Promise<Uint8Array> {
-  const { cache, keySpace, metrics, ordered } = deps;
+  const { cache, clock, keySpace, metrics, ordered } = deps;
   let request = decodeRangeRequest(given);
   let message = given;
   if (keySpace !== undefined) {
@@ -88,7 +90,7 @@ async function range(deps: KvProxyDeps, call: UnaryCall, given: Uint8Array): Pro
   }
   const token = tokenOf(call);
   if (request.serializable && ordered === undefined) {
-    const known = cache.get(request, token);
+    const known = cache.get(request, token, clock.monotonicMs());
     if (known !== undefined) {
       metrics.cacheHits.inc();
       return known;
@@ -105,7 +107,7 @@ async function range(deps: KvProxyDeps, call: UnaryCall, given: Uint8Array): Pro
         : encodeRangeResponse(keySpace.rangeResponse(decodeRangeResponse(bytes)));
     return answer;
   } finally {
-    cache.end(read, answer);
+    cache.end(read, answer, clock.monotonicMs());
     metrics.cacheKeys.set(cache.size);
   }
 }

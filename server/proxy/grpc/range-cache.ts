@@ -1,10 +1,8 @@
 // Caches range responses for serializable reads, separately for each token. An entry is evicted
 // when a write through this proxy touches its keys. It also expires quickly, because writes may
-// bypass the proxy. etcd: server/proxy/grpcproxy/cache, which shares
+// bypass the proxy. Pure: the time is passed in. etcd: server/proxy/grpcproxy/cache, which shares
 // responses between callers and keeps them until a write.
 
-import { LRUCache } from 'lru-cache';
-import type { Clock } from '../../../lib/base/clock.ts';
 import type { RangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { type KeyRange, latin1, RangeIndex } from './range-index.ts';
@@ -18,6 +16,7 @@ export interface CacheLimits {
 interface Entry {
   readonly read: CachedRead;
   readonly bytes: Uint8Array;
+  readonly storedMs: number;
 }
 
 /** A read that is pending, or whose response is cached. */
@@ -30,22 +29,14 @@ export interface CachedRead {
 
 export class RangeCache {
   readonly #limits: CacheLimits;
-  readonly #entries: LRUCache<string, Entry>;
+  /** Least recently used first. */
+  readonly #entries: Map<string, Entry> = new Map();
   /** Pending and cached reads that a write can outdate. */
   readonly #reads: RangeIndex<CachedRead> = new RangeIndex();
+  #bytes = 0;
 
-  constructor(limits: CacheLimits, clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(limits: CacheLimits) {
     this.#limits = limits;
-    this.#entries = new LRUCache({
-      max: limits.entriesMax,
-      maxSize: limits.bytesMax,
-      sizeCalculation: ({ read, bytes }) => read.id.length + bytes.length,
-      ttl: limits.ageMsMax,
-      // Otherwise it reuses the time until a timer fires, which a busy proxy delays.
-      ttlResolution: 0,
-      perf: { now: () => clock.monotonicMs() },
-      dispose: ({ read }) => this.#reads.delete(read),
-    });
   }
 
   get size(): number {
@@ -53,8 +44,17 @@ export class RangeCache {
   }
 
   /** The cached response, unless it has expired. */
-  get(request: RangeRequest, token: string): Uint8Array | undefined {
-    return this.#entries.get(idOf(request, token))?.bytes;
+  get(request: RangeRequest, token: string, nowMs: number): Uint8Array | undefined {
+    const id = idOf(request, token);
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return undefined;
+    if (nowMs - entry.storedMs > this.#limits.ageMsMax) {
+      this.#remove(id);
+      return undefined;
+    }
+    this.#entries.delete(id);
+    this.#entries.set(id, entry);
+    return entry.bytes;
   }
 
   /** Call before sending the read, and always follow with `end`. */
@@ -66,12 +66,19 @@ export class RangeCache {
   }
 
   /** Caches nothing if the read failed. */
-  end(read: CachedRead, bytes: Uint8Array | undefined): void {
+  end(read: CachedRead, bytes: Uint8Array | undefined, nowMs: number): void {
     if (bytes === undefined || read.isStale || bytes.length > this.#limits.bytesMax / 8) {
       this.#reads.delete(read);
       return;
     }
-    this.#entries.set(read.id, { read, bytes });
+    this.#remove(read.id);
+    this.#entries.set(read.id, { read, bytes, storedMs: nowMs });
+    this.#bytes += bytes.length;
+    for (const oldest of this.#entries.keys()) {
+      const isFull = this.#entries.size > this.#limits.entriesMax;
+      if (!isFull && this.#bytes <= this.#limits.bytesMax) return;
+      this.#remove(oldest);
+    }
   }
 
   /** Call after every write, whether or not it succeeded. */
@@ -79,15 +86,23 @@ export class RangeCache {
     for (const read of this.#reads.overlapping(written)) {
       read.isStale = true;
       this.#reads.delete(read);
-      this.#entries.delete(read.id);
+      this.#remove(read.id);
     }
   }
 
   /** Evicts compacted revisions, so that the cluster rejects reads of them. */
   compact(revision: number): void {
-    for (const { read } of [...this.#entries.values()]) {
-      if (read.revision > 0 && read.revision < revision) this.#entries.delete(read.id);
+    for (const { read } of this.#entries.values()) {
+      if (read.revision > 0 && read.revision < revision) this.#remove(read.id);
     }
+  }
+
+  #remove(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return;
+    this.#entries.delete(id);
+    this.#reads.delete(entry.read);
+    this.#bytes -= entry.bytes.length;
   }
 }
 

@@ -50,10 +50,7 @@ it.each(seedsOr(1, 5))(
   'caches a read until a write after its start touches it, seed %i',
   (seed) => {
     const random = new Prng(seed);
-    const cache = new RangeCache(
-      { entriesMax: 10_000, bytesMax: 1e6, ageMsMax: 1 },
-      { monotonicMs: () => 1 },
-    );
+    const cache = new RangeCache({ entriesMax: 10_000, bytesMax: 1e6, ageMsMax: 1 });
     const reads = [];
     for (let step = 0; step < 200; step++) {
       const range = draw(random);
@@ -68,7 +65,7 @@ it.each(seedsOr(1, 5))(
         isValid: true,
       });
       for (const read of reads.filter(({ pending }) => pending && random.chance(0.3))) {
-        cache.end(read.pending, Buffer.of(1));
+        cache.end(read.pending, Buffer.of(1), 0);
         read.pending = undefined;
       }
       const written = draw(random);
@@ -77,27 +74,25 @@ it.each(seedsOr(1, 5))(
       const due = new Set(
         reads.flatMap(({ id, isValid, pending }) => (isValid && !pending ? id : [])),
       );
-      const cached = reads.filter((read) => cache.get(read.request, read.token) !== undefined);
+      const cached = reads.filter((read) => cache.get(read.request, read.token, 0) !== undefined);
       expect(new Set(cached.map(({ id }) => id))).toEqual(due);
     }
   },
 );
 
 it('drops the least recently used by count and by size, and all by age', () => {
-  const clock = { nowMs: 1, monotonicMs: () => clock.nowMs };
-  const cache = new RangeCache({ entriesMax: 10, bytesMax: 8000, ageMsMax: 100 }, clock);
+  const cache = new RangeCache({ entriesMax: 10, bytesMax: 8000, ageMsMax: 100 });
   const requestOf = (i: number) => createRangeRequest({ key: Buffer.of(i) });
-  const has = (i: number) => cache.get(requestOf(i), '') !== undefined;
+  const has = (i: number, nowMs = 0) => cache.get(requestOf(i), '', nowMs) !== undefined;
   const fill = (count: number, sizeBytes: number) => {
     for (let i = 0; i < count; i++) {
-      cache.end(cache.begin(requestOf(i), ''), Buffer.alloc(sizeBytes));
+      cache.end(cache.begin(requestOf(i), ''), Buffer.alloc(sizeBytes), 0);
       has(0);
     }
   };
   fill(11, 0);
-  expect([0, 1, 2].map(has)).toEqual([true, false, true]);
+  expect([0, 1, 2].map((i) => has(i))).toEqual([true, false, true]);
   fill(9, 900);
-  expect([0, 1, 2].map(has)).toEqual([true, false, true]);
-  clock.nowMs += 101;
-  expect([0, 8].map(has)).toEqual([false, false]);
+  expect([0, 1, 2].map((i) => has(i))).toEqual([true, false, true]);
+  expect([0, 8].map((i) => has(i, 101))).toEqual([false, false]);
 });
