@@ -38,7 +38,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     expected: ({ prefix }) => ({
       database: {
         part: 'history',
-        row: `"${prefix}" (99|100)%`,
+        row: `"${prefix}" .* 9\\.9 MB`,
         key: `"${prefix}state" .* 99 .* 9.9 MB`,
       },
     }),
