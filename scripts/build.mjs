@@ -24,6 +24,7 @@ const wanted = fingerprint();
 const [built, count] = readStamp();
 const isWhole = count === String(countBuilt());
 if (!isWhole || built !== wanted) {
+  if (process.stderr.isTTY) process.stderr.write('Building etcd-ts...\n');
   rmSync(STAMP, { force: true });
   if (!isWhole) rmSync(COMPILED, { force: true });
   run(join(ROOT, 'node_modules/.bin/tsc'), ['-p', 'tsconfig.build.json']);

@@ -1,5 +1,6 @@
 // `npm run cluster`: runs all Procfile entries and prefixes their output with the member name.
-// Ctrl-C stops them all. It exits after the last member, with code 1 if any failed.
+// Ctrl-C stops them all, as does a member that exits with an error, such as a port in use. One that
+// is killed does not. It exits after the last member, with code 1 if any failed.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -64,6 +65,11 @@ function main(): void {
     isStopping = true;
     for (const child of children) child.kill(signal);
   };
+  for (const child of children) {
+    child.on('exit', (code) => {
+      if (code !== null && code !== 0) stop('SIGTERM');
+    });
+  }
   process.on('SIGINT', () => stop('SIGTERM'));
   process.on('SIGTERM', () => stop('SIGTERM'));
   // Also covers an exit caused by a closed output pipe.

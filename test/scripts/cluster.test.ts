@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { bundle } from '../../scripts/bundle.ts';
 import { ROOT } from '../support/paths.ts';
@@ -22,8 +23,8 @@ const root = mkdtempSync(join(tmpdir(), 'etcd-ts-procfile-'));
 beforeAll(async () => {
   await bundle({ input: join(ROOT, 'scripts/cluster.ts'), directory: join(root, 'dist/scripts') });
   writeFileSync(join(root, 'package.json'), '{"type":"module"}');
-  for (const [name, text] of Object.entries(MEMBERS)) {
-    writeFileSync(join(root, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  for (const [name, script] of Object.entries(MEMBERS)) {
+    writeFileSync(join(root, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 });
 
@@ -31,7 +32,6 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 it.each([
   ['succeeds', 0, /b \| ended with code 0/],
-  ['fails', 1, /b \| ended with code 3/],
   ['dies', 1, /b \| ended with SIGKILL/],
   ['vanished', 1, /b \| .*vanished/],
 ])('with a member that %s, exits with %i after Ctrl-C', async (member, expected, line) => {
@@ -47,4 +47,13 @@ it.each([
   expect(output).toMatch(line);
   expect(output).toContain('a | ended with SIGTERM');
   expect(code).toBe(expected);
+});
+
+it('stops the others when a member exits with an error', async () => {
+  writeFileSync(join(root, 'Procfile'), 'a: serves\nb: fails\n');
+  const child = spawn(process.execPath, [join(root, 'dist/scripts/cluster.js')]);
+  const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  expect(output).toContain('b | ended with code 3');
+  expect(output).toContain('a | ended with SIGTERM');
+  expect(code).toBe(1);
 });
