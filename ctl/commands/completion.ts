@@ -1,6 +1,7 @@
 // Implements `completion`. The scripts call the program for candidates; see
 // lib/command-line/completions.ts.
 
+import { basename } from 'node:path';
 import type { Command } from '../../lib/command-line/command.ts';
 import { FILES_TOO } from '../../lib/command-line/completions.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -71,17 +72,19 @@ export function completionCommand(program: string): Command {
         usage: 'accepted for compatibility; no effect',
       },
     ],
-    commands: scripts.map(([shell, text]) => script(shell, text.replaceAll('etcdctl', program))),
+    commands: scripts.map(([shell, text]) => script(shell, text, program)),
   };
 }
 
-function script(shell: string, text: string): Command {
+function script(shell: string, text: string, program: string): Command {
   return {
     use: shell,
     short: `Generates the completion script for ${shell}`,
     run: ({ args }) => {
       if (args.length > 0) return Promise.reject(badArgs(`completion ${shell} takes no arguments`));
-      writeOut(text);
+      // The npm package installs etcdctl as etcdctl-ts.
+      const called = basename(process.argv[1] ?? '');
+      writeOut(text.replaceAll('etcdctl', called === `${program}-ts` ? called : program));
       return Promise.resolve();
     },
   };
