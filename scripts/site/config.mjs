@@ -20,10 +20,30 @@ function keepBraces(markdown) {
   }
 }
 
-/** Ranks a page that is named after the word first, and decisions last. Runs in the browser. */
+/** The theme gives only fenced code a box, a scroll bar and a button to copy it. */
+function fenceIndented(markdown) {
+  markdown.core.ruler.push('fence', ({ tokens }) => {
+    for (const token of tokens) {
+      if (token.type === 'code_block') Object.assign(token, { type: 'fence', info: 'text' });
+    }
+  });
+}
+
+/** A page for the search, whose results name the operator's pages and leave out Chinese ones. */
+function searchedPage(source, env, markdown) {
+  if (env.relativePath.startsWith('zh-CN/')) return '';
+  const html = markdown.render(source, env);
+  const isOperator = env.relativePath.startsWith('operator/');
+  return isOperator ? html.replace(/<h1[^>]*>/, '$&Kubernetes: ') : html;
+}
+
+/**
+ * Ranks a page that is named after the word first, the server's before the operator's, and
+ * decisions last. Runs in the browser.
+ */
 function boostDocument(link, word) {
   if (link.includes('/adr/')) return 0.2;
-  return link.includes(`/${word}.html`) ? 3 : 1;
+  return (link.includes(`/${word}.html`) ? 3 : 1) * (link.includes('/operator/') ? 0.4 : 1);
 }
 
 // biome-ignore lint/style/noDefaultExport: VitePress reads the default export.
@@ -32,10 +52,13 @@ export default {
   description: 'The manual of etcd-ts and its Kubernetes operator',
   base: site.base,
   outDir: site.outDir,
-  // The theme scrolls only fenced code, so an indented block would widen the page of a phone.
-  head: [['style', {}, '.vp-doc pre { overflow-x: auto }']],
   ignoreDeadLinks: 'localhostLinks',
-  markdown: { html: false, attrs: { disable: true }, anchor: { slugify }, config: keepBraces },
+  markdown: {
+    html: false,
+    attrs: { disable: true },
+    anchor: { slugify },
+    config: (markdown) => markdown.use(keepBraces).use(fenceIndented),
+  },
   themeConfig: {
     nav: [
       { text: 'Manual', link: '/' },
@@ -43,6 +66,9 @@ export default {
       { text: 'Source', link: site.repositoryUrl },
     ],
     sidebar: site.sidebar,
-    search: { provider: 'local', options: { miniSearch: { searchOptions: { boostDocument } } } },
+    search: {
+      provider: 'local',
+      options: { _render: searchedPage, miniSearch: { searchOptions: { boostDocument } } },
+    },
   },
 };

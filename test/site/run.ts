@@ -15,7 +15,11 @@ const SITE = join(ROOT, 'dist/site');
 const TYPES = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css' };
 /** A word, and the pages of which one must be the first result. */
 const SEARCHES = {
-  NOSPACE: /\/(full-disks|operator\/capacity)\.html/,
+  NOSPACE: /\/full-disks\.html/,
+  'database space exceeded': /etcd-ts\/(full-disks|troubleshooting)\.html/,
+  backup: /etcd-ts\/backup\.html/,
+  'quick start': /etcd-ts\/(index\.html)?#quick-start/,
+  'getting started': /etcd-ts\/(index\.html)?#/,
   drain: /\/operator\/(node-maintenance\.html|troubleshooting\.html#a-drain)/,
   restore: /\/restore\.html/,
   scale: /\/scale\.html/,
@@ -60,6 +64,10 @@ function checkLinks() {
     [],
   );
   assert.ok(links.length > 1000);
+  const unboxed = pages.filter((page) =>
+    readFileSync(join(SITE, page), 'utf8').includes('<pre><code'),
+  );
+  assert.deepEqual(unboxed, []);
   return `${links.length} links of ${pages.length} pages`;
 }
 
