@@ -6,7 +6,6 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
-import type { MemberPort } from '../../../operator/controller/ports.ts';
 import { EtcdMembers } from '../../../operator/member/etcd-members.ts';
 import { DIAL_TIMEOUT_MS } from '../../../operator/member/limits.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
@@ -33,11 +32,6 @@ function soon(): AbortSignal {
 }
 
 describe('members', () => {
-  it('have the shape the controller asks for', () => {
-    const port: MemberPort = members;
-    expect(port).toBe(members);
-  });
-
   it('tell their status, and fail when they are not there', async () => {
     const status = await members.status(alive, soon());
     expect(status).toMatchObject({ kind: 'answered', isLearner: false });

@@ -65,6 +65,15 @@ describe.each([
     expect(closed()).toEqual([1, 2]);
   });
 
+  it('connections that have closed take none of the files', async () => {
+    const { accepted, open, closed } = await twoPorts(32);
+    const gone = [];
+    for (let i = 0; i < 20; i++) gone.push(await open(request()));
+    await Promise.all(gone.map((client, i) => once(client.destroy() && accepted[i], 'close')));
+    for (let i = 0; i < 27; i++) await open(request());
+    expect(closed()).toHaveLength(20);
+  });
+
   it('a new connection replaces the oldest that rests, once files are short', async () => {
     const { held, open, closed } = await twoPorts(32);
     await open(request() + request('/held'));
