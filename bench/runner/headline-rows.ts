@@ -150,19 +150,21 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
   SINGLE_LOADS,
 ];
 
-const README_FIGURES = [
-  'p50 ms',
-  'Pod updates: CPU s',
-  'before the Pods: anonymous MB',
-  'with the Pods: anonymous MB',
-  'leader killed: pause ms',
+/** The columns and rows of the table of ratios that opens the page, and is in the README. */
+export const SIZES: readonly (readonly [row: string, title: string])[] = [
+  ['nodes-100', '100 nodes, 3 members'],
+  ['nodes-1000', '1,000 nodes, 3 members'],
+  ['nodes-3000', '3,000 nodes, 1 member'],
+  ['nodes-5000', '5,000 nodes, 1 member'],
 ];
 
-/** Both are of three members. */
-export const README_TABLES: readonly HeadlineTable[] = [
-  { ...CLUSTER_LOAD, headlines: ofNodes(1000) },
-  {
-    ...UNDER_KUBERNETES,
-    headlines: UNDER_KUBERNETES.headlines.filter(({ figure }) => README_FIGURES.includes(figure)),
-  },
+export const RATIOS: readonly (readonly [work: string, figure: string])[] = [
+  ['processor time at the peak', 'peak: processor time, ms/s'],
+  ['p50 of writes at the peak', 'peak: p50 of writes, ms'],
+  ['p99 of writes at the peak', 'peak: p99 of writes, ms'],
+  ['p99 during a compaction', 'compaction: p99 of writes, ms'],
+  ['p99 at rest, in the first phase', 'at rest: p99 of writes, ms'],
+  ['p99 at rest, in the last phase', 'at rest afterwards: p99 of writes, ms'],
+  ["p99 around the leader's death", "leader's death: p99 of writes, ms"],
+  ['anonymous memory at the peak', 'peak: anonymous memory, MB'],
 ];

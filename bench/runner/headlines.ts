@@ -1,12 +1,12 @@
-// Renders the tables of docs/performance.md and the README. Each names the build that it is of, and
-// leaves out what was not measured.
+// Renders the tables of docs/performance.md and the README, and leaves out what was not measured.
 
 import { assert } from '../../lib/base/assert.ts';
 import {
   HEADLINE_TABLES,
   type Headline,
   type HeadlineTable,
-  README_TABLES,
+  RATIOS,
+  SIZES,
 } from './headline-rows.ts';
 import { tableLines } from './markdown-table.ts';
 import { sourceOf } from './reference-page.ts';
@@ -20,13 +20,30 @@ const END = '<!-- End of the generated part. -->';
 
 /** docs/performance.md with its generated part replaced. */
 export function withHeadlines(page: string, results: readonly RowResult[]): string {
-  return withGenerated(page, headlineLines(results));
+  return withGenerated(page, [...ratioLines(results), ...headlineLines(results)]);
 }
 
 /** The README with its generated part replaced. */
 export function withReadmeTable(page: string, results: readonly RowResult[]): string {
-  const lines = README_TABLES.flatMap((table) => linesOf(table, results));
-  return withGenerated(page, lines);
+  return withGenerated(page, ratioLines(results));
+}
+
+/** The load of a cluster at each measured size. The other tables name its builds. */
+function ratioLines(results: readonly RowResult[]): string[] {
+  const sizes = SIZES.flatMap(([row, title]) =>
+    results.filter((result) => result.row === row).map((result) => ({ title, result })),
+  );
+  if (sizes.length === 0) return [];
+  const rows = RATIOS.map(([work, figure]) => [
+    work,
+    ...sizes.map(({ result }) => cellsOf({ work, figure, row: '', unit: '' }, result)[3] ?? ''),
+  ]);
+  const head = ["ours to etcd's; less is better", ...sizes.map(({ title }) => title)];
+  return [
+    ...['', ...tableLines(['left', ...sizes.map(() => 'right' as const)], head, rows), ''],
+    "The table replays the calls of a cluster's API servers. Each figure is from one run. The first phase directly follows the creation of the",
+    'objects on new members.',
+  ];
 }
 
 /** A section for each table that has results. */

@@ -3,7 +3,10 @@
 //
 //   idle --plain request--> asked --answer--> idle
 //     |                       +--answer in parts--> streaming --its end--> idle
-//     +--other bytes, including pipelined ones--> node:http
+//     +--other bytes--> node:http
+//
+// After an answer, it is `unread` until the client has read it, and then `next` for one turn if a
+// pipelined request waits.
 
 import type { Socket } from 'node:net';
 import { setImmediate } from '../../lib/process/real-timers.ts';

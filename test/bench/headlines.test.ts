@@ -51,8 +51,8 @@ it.each([
   ['README.md', withReadmeTable],
 ])('replaces only the generated part of %s', (file, rewrite) => {
   const page = readFileSync(file, 'utf8');
-  const published = rewrite(page, [result('kubernetes', 'abc', 'p50 ms', [4])]);
-  expect(published).toContain('Commit abc');
+  const published = rewrite(page, [result('nodes-100', 'abc', 'peak: p50 of writes, ms', [4])]);
+  expect(published).toMatch(/\| p50 of writes at the peak +\| +0\.50 \|/);
   expect(rewrite(published, [])).toBe(rewrite(page, []));
 });
 

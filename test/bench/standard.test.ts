@@ -4,11 +4,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { HEADLINE_TABLES } from '../../bench/runner/headline-rows.ts';
+import { HEADLINE_TABLES, SIZES } from '../../bench/runner/headline-rows.ts';
 import { withReadmeTable } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
 import { readSettings } from '../../bench/runner/settings.ts';
-import { figureOf, short } from '../../bench/runner/statistics.ts';
+import { figureOf } from '../../bench/runner/statistics.ts';
 import { NEWEST_ETCD, OURS } from '../../bench/runner/systems.ts';
 import { ROOT } from '../support/paths.ts';
 
@@ -44,7 +44,7 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
   );
 });
 
-it("the README's tables under Kubernetes' load are the published ones", () => {
+it("the README's table is the published one", () => {
   expect(readme).toBe(withReadmeTable(readme, results));
 });
 
@@ -58,36 +58,32 @@ function ratio(row: string, figure = 'rate', digits = 1) {
   return (ours / theirs).toFixed(digits);
 }
 
+const chinese = readFileSync(join(ROOT, 'README.zh-CN.md'), 'utf8');
+
 it("the figures in the READMEs' sentences are the published ones", () => {
-  const chinese = readFileSync(join(ROOT, 'README.zh-CN.md'), 'utf8');
-  expect(readme).toContain(`one member ${ratio('tool-put-split')} times`);
-  expect(chinese).toContain(`单个成员是 ${ratio('tool-put-split')} 倍`);
-  expect(readme).toContain(`up to ${ratio('everyday', 'anonymous MB')} times`);
-  expect(chinese).toContain(`最多是 etcd 的 ${ratio('everyday', 'anonymous MB')} 倍`);
-  const compaction = 'compaction: p99 of writes, ms';
-  const ranges = [
-    [ratio('tool-put-large'), ratio('tool-put-features')],
-    ...['peak: p50 of writes, ms', 'peak: processor time, ms/s'].map((figure) => [
-      ratio('nodes-1000', figure, 2),
-      ratio('nodes-100', figure, 2),
-    ]),
-    [ratio('nodes-1000', compaction, 2), ratio('kubernetes', 'compaction: p99 ms', 2)],
-    [ratio('nodes-5000', compaction, 2), ratio('nodes-3000', compaction, 2)],
-    ['nodes-100', 'nodes-1000'].map((row) => ratio(row, 'peak: p99 of writes, ms', 2)),
-    [
-      ratio('nodes-1000', 'at rest afterwards: p99 of writes, ms'),
-      ratio('nodes-100', 'at rest: p99 of writes, ms'),
-    ],
-  ];
-  for (const range of ranges) {
-    expect(readme).toContain(range.join(' to '));
-    expect(chinese).toContain(range.join(' 到 '));
+  const pauses = medians('kubernetes', 'leader killed: pause ms');
+  const [ours, theirs] = pauses.map((ms) => (ms / 1000).toFixed(1));
+  const busy = ratio('busy-writers-1', '200 writers: writes with their events, /s');
+  const puts = [ratio('tool-put-large'), ratio('tool-put-features')];
+  const [memory, list] = [ratio('everyday', 'anonymous MB'), ratio('tool-list-scattered')];
+  for (const [english, translated] of [
+    [`${ours} s instead of etcd's ${theirs} s`, `${ours} 秒，etcd 为 ${theirs} 秒`],
+    [`${busy} times etcd's writes`, `写入量是 etcd 的 ${busy} 倍`],
+    [`${puts.join(' to ')} times`, `${puts.join(' 到 ')} 倍`],
+    [`up to ${memory} times`, `最多是 etcd 的 ${memory} 倍`],
+    [`${list} of etcd's rate`, `速度是 etcd 的 ${list} 倍`],
+  ]) {
+    expect(readme).toContain(english);
+    expect(chinese).toContain(translated);
   }
-  expect(readme).toContain(`${ratio('tool-list-scattered')} of etcd's rate`);
-  expect(chinese).toContain(`速度是 etcd 的 ${ratio('tool-list-scattered')} 倍`);
-  expect(chinese).toContain(`时间为 etcd 的 ${ratio('kubernetes', 'Pod updates: CPU s')} 倍`);
-  for (const figure of ['p50 ms', 'leader killed: pause ms', 'with the Pods: anonymous MB']) {
-    const pair = medians('kubernetes', figure).map((it) => `${short(it)} ${figure.slice(-2)}`);
-    expect(chinese).toContain(pair.join(' 对 '));
+});
+
+it('it "matches" etcd at 1,000 nodes, and compactions "usually" disturb writes less', () => {
+  for (const figure of ['peak: p50 of writes, ms', 'peak: processor time, ms/s']) {
+    expect(Number(ratio('nodes-1000', figure, 2))).toBeGreaterThan(0.8);
+    expect(Number(ratio('nodes-1000', figure, 2))).toBeLessThan(1.1);
   }
+  const compactions = SIZES.map(([row]) => ratio(row, 'compaction: p99 of writes, ms', 2));
+  compactions.push(ratio('kubernetes', 'compaction: p99 ms', 2));
+  expect(compactions.filter((one) => one < 1).length).toBeGreaterThan(compactions.length / 2);
 });

@@ -20,7 +20,7 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
     'pool=old',
   ),
   ...['top history', '--sort-by=time', '"trace"', '--sort-by=watchers', 'go tool pprof'].map(
-    (words): Listed => ['docs/troubleshooting.md', words, 'test/on-call/diagnoses.ts'],
+    (words): Listed => ['docs/diagnose.md', words, 'test/on-call/diagnoses.ts'],
   ),
   ['docs/package.md', 'npm pack', 'test/package'],
   ['README.md', 'kind:up', 'test/kind/operator.ts'],

@@ -1,4 +1,4 @@
-// Runs the commands of docs/troubleshooting.md as printed, for each incident in each setting. They
+// Runs the commands of docs/diagnose.md as printed, for each incident in each setting. They
 // must put the culprit first, or say truly why they cannot.
 
 import assert from 'node:assert/strict';
@@ -44,7 +44,7 @@ function follow(words: string, endpoint: string, log = '', more = {}): Promise<O
       const command = line.replace('10.0.0.1:2379', endpoint).replace('pause in 60', 'pause in 4');
       return run('bash', ['-c', command], { cwd, env, timeoutMs: 120_000 });
     };
-    const lines = commandsOf(block('docs/troubleshooting.md', words));
+    const lines = commandsOf(block('docs/diagnose.md', words));
     const outputs: (Output | Promise<Output>)[] = [];
     for (const line of lines)
       outputs.push(line.includes('--cluster') ? start(line) : await start(line));
@@ -64,7 +64,7 @@ async function count(
   env = {},
 ): Promise<Output[]> {
   const isCount = (_: Output, i: number) =>
-    commandsOf(block('docs/troubleshooting.md', words))[i].includes('--cluster');
+    commandsOf(block('docs/diagnose.md', words))[i].includes('--cluster');
   if (site.proxy !== undefined) {
     for (const { stdout, stderr } of (await follow(words, site.proxy, '', env)).filter(isCount))
       assert.match(stdout + stderr, /^Error: .*a gRPC proxy cannot count.*members' endpoints/);

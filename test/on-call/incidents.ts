@@ -1,4 +1,4 @@
-// The table of incidents: what a culprit does, and what docs/troubleshooting.md must then show.
+// The table of incidents: what a culprit does, and what docs/diagnose.md must then show.
 
 import { delay, until } from '../support/until.ts';
 import { compact, type Party, ROOT_PASSWORD, type Site } from './site.ts';

@@ -1,4 +1,5 @@
 // Periodically measures a peer's round-trip time and clock drift, for a metric and two warnings.
+// Its handshakes also put a renewed certificate to use.
 // There is one probe per peer; etcd has one for each of its two transports, which are the same
 // here. etcd: rafthttp/probing_status.go and github.com/xiang90/probing.
 
