@@ -2,7 +2,6 @@
 // kernel counters. The profiler adds about a tenth, so compare shares, not totals.
 
 import { readFileSync } from 'node:fs';
-import { get } from 'node:http';
 import { type CpuProfile, LAYERS, timeByLayer } from './cpu-profile.ts';
 import { runLoad } from './load-process.ts';
 import type { Emit } from './samples.ts';
@@ -72,18 +71,9 @@ async function takeProfile(cluster: Cluster, seconds: number): Promise<CpuProfil
   ) as CpuProfile;
 }
 
-function fetchText(cluster: Cluster, path: string): Promise<string> {
-  const [host = '', port = ''] = (cluster.endpoints[0] ?? '').split(':');
-  return new Promise((resolve, reject) => {
-    get({ host, port, path }, (response) => {
-      const chunks: Buffer[] = [];
-      response.on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.once('error', reject);
-      response.once('end', () => {
-        const text = Buffer.concat(chunks).toString();
-        if (response.statusCode === 200) resolve(text);
-        else reject(new Error(`${path}: ${response.statusCode} ${text}`));
-      });
-    }).once('error', reject);
-  });
+async function fetchText(cluster: Cluster, path: string): Promise<string> {
+  const response = await fetch(`http://${cluster.endpoints[0]}${path}`);
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
+  return text;
 }

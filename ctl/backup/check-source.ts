@@ -2,16 +2,13 @@
 // trust in both directions, the keys of tokens, and the quota. It changes nothing.
 
 import { readFile } from 'node:fs/promises';
-import { get as getHttp } from 'node:http';
-import { get as getHttps } from 'node:https';
-import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { SourceObstacle, SourceReport } from '../../lib/base/source-report.ts';
+import { getPage } from '../../lib/process/get-page.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
-import { dialOptions } from '../../lib/process/tls-options.ts';
 import { readJwt } from '../../server/identity/jwt.ts';
 import { JwtKeys } from '../../server/identity/jwt-keys.ts';
 import { readJwtOptions } from '../../server/identity/jwt-options.ts';
@@ -53,14 +50,9 @@ async function readPem(files: CertificateFiles | undefined): Promise<Certificate
   );
 }
 
-function getText(url: URL, tls: CertificateFiles | undefined): Promise<string> {
-  const get = url.protocol === 'https:' ? getHttps : getHttp;
-  return new Promise((resolve, reject) => {
-    const options = { agent: false, signal: AbortSignal.timeout(SOURCE_QUESTION_MS) };
-    get(url, get === getHttps ? { ...options, ...dialOptions(tls) } : options, (response) =>
-      resolve(text(response)),
-    ).on('error', reject);
-  });
+async function getText(url: URL, tls: CertificateFiles | undefined): Promise<string> {
+  const options = { agent: false, signal: AbortSignal.timeout(SOURCE_QUESTION_MS) };
+  return (await getPage(url, options, tls)).body.toString();
 }
 
 /**

@@ -73,3 +73,6 @@ export const INPUT_RETRY_MS = 10;
 
 /** The maximum certificate chain length to inspect. Real chains have two or three. */
 export const CHAIN_LENGTH_MAX = 16;
+
+/** etcd's metrics take about 100 KiB, so a page above this is not from etcd. */
+export const PAGE_BYTES_MAX = 8_388_608;

@@ -25,8 +25,6 @@ export const PREFIXES_TOLD = 5;
 export const PREFIX_SAMPLE = 8;
 /** The prefix length for keys without separators. */
 export const PREFIX_LENGTH_BARE = 3;
-/** etcd's metrics take about 100 KiB, so a response above this is not from etcd. */
-export const METRICS_BYTES_MAX = 8_388_608;
 
 /** A member answers from memory. One that is down delays each EtcdUser by this much. */
 export const USAGE_TIMEOUT_MS = 1000;
