@@ -83,22 +83,31 @@ export function firstDocument(text: string): string {
   return text;
 }
 
+/** The line that begins a block scalar, as the value of a key or as an item. */
+const BLOCK_SCALAR = /^(?:( *(?:- +)*)[\w./-]+:|( *(?:- +)*)-) +[|>][-+\d]*(?: +#.*)?\s*$/;
+
 /**
  * Indents each line that starts inside brackets or quotes deeper than the line that opened them.
- * Whitespace is insignificant there. Block scalars ("|", ">") get no special handling: in these
- * files they contain JSON, where it is insignificant too.
+ * Whitespace is insignificant there. The lines of a block scalar ("|", ">") stay as they are.
  */
 export function indentOpenLines(document: string): string {
   let indentation = '';
   let quote = '';
   let depth = 0;
+  let blockColumn = Infinity;
   const result: string[] = [];
   for (const line of document.split('\n')) {
+    if (line.trim() === '' || line.search(/\S/) > blockColumn) {
+      result.push(line);
+      continue;
+    }
     const isOpen = depth > 0 || quote !== '';
     if (!isOpen) indentation = ' '.repeat((/^ *(?:- +)*/.exec(line)?.[0].length ?? 0) + 2);
     const shown = isOpen ? indentation + line.trimStart() : line;
     result.push(shown.replace(/([[{,:])\t+/g, '$1 '));
     ({ quote, depth } = scanLine(line, { quote, depth }));
+    const [, beforeKey, beforeDash] = (!isOpen && BLOCK_SCALAR.exec(line)) || [];
+    blockColumn = (beforeKey ?? beforeDash)?.length ?? Infinity;
   }
   return result.join('\n');
 }

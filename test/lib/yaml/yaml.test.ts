@@ -11,6 +11,7 @@ it.each([
   ['a: {\n"x": 1\n}', { a: { x: 1 } }],
   ['a:\n- b: {\n    x: 1\n  }\n  c: "many\n  lines"', { a: [{ b: { x: 1 }, c: 'many lines' }] }],
   ['a:\n- b: "many\n  lines"', { a: [{ b: 'many lines' }] }],
+  ['a:\n- |\n  echo "[\n\n   b\nc: [\nd]', { a: ['echo "[\n\n b\n'], c: ['d'] }],
   ['a: !!binary |\n  eHl6\nb: !!bool true', { a: 'xyz', b: 'true' }],
   ['a: !!timestamp 2001-01-01T00:00:00Z', { a: '2001-01-01T00:00:00Z' }],
   ['a: [x,\tz]', { a: ['x', 'z'] }],
