@@ -71,6 +71,10 @@ function withPaths(entry: Entry | undefined): Record<string, unknown> {
   const given = Object.entries(fields).filter(([, value]) => value !== null && value !== '');
   const resolved = given.map(([key, value]) => {
     if (PATHS.includes(key) && typeof value === 'string') return [key, file.resolve(value)];
+    // The parser has decoded a value that was tagged !!binary.
+    if (key.endsWith('-data') && String(value).includes('-----BEGIN ')) {
+      return [key, Buffer.from(String(value)).toString('base64')];
+    }
     const exec = key === 'exec' ? recordAt(fields, key) : undefined;
     const command = exec && textAt(exec, 'command');
     return [key, command ? { ...exec, command: file.resolveCommand(command) } : value];

@@ -1,4 +1,4 @@
-// Goal: a kubeconfig that @kubernetes/client-node reads is read alike, and errors keep its secrets.
+// Goal: the values of a kubeconfig are read as kubectl does, and errors keep its secrets.
 // Method: files in a temporary folder. A failure means a refused file, or altered credentials.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,13 +34,10 @@ users:
 const PEM = btoa('-----BEGIN CERTIFICATE-----');
 
 it.each([
-  ['token: "x"#comment', { token: 'x' }],
-  ['list: [a]#comment', { list: ['a'] }],
-  ['extra: !!set {a}', { extra: { a: null } }],
   ['script: |\n  echo [\n    b\nlist: [\na]', { script: 'echo [\n  b\n', list: ['a'] }],
   ['token: !!binary eA==', { token: 'x' }],
   [`client-key-data: !!binary ${PEM}`, { 'client-key-data': PEM }],
-  ['token: x\ntoken: "y"#comment', { token: 'y' }],
+  ['token: x\ntoken: "y"', { token: 'y' }],
 ])('reads the user %j', (text, user) => {
   expect(targetOf(text).user).toEqual(user);
 });
@@ -48,12 +45,12 @@ it.each([
 it.each(['2027-01-04', '2027-01-04T08:00:00Z', '123456789012', '1.5', '1234e567', 'true', 'no'])(
   'keeps the name %s',
   (name) => {
-    const { context, cluster } = targetOf('token: "x"#comment', name);
+    const { context, cluster } = targetOf('token: x', name);
     expect([context, cluster['server']]).toEqual([name, 'https://own.invalid']);
   },
 );
 
-it.each(['token: *hunter2', 'token: !hunter2 x', 'token: hunter2: x'])(
+it.each(['token: *hunter2', 'token: !hunter2 x', 'token: hunter2: x', 'token: "hunter2"#comment'])(
   'refuses %j by its line, and does not quote it',
   async (text) => {
     const error = await (async () => targetOf(text))().catch((thrown) => thrown);
