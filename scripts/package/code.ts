@@ -23,13 +23,16 @@ const ENTRIES = {
   'remote-main': 'server/testing/remote-main.ts',
 };
 
-/** The index of grpc-js loads its server, which no code of the package uses or exports. */
-const WITHOUT_GRPC_SERVER: Plugin = {
-  name: 'without-grpc-server',
-  load: (path) =>
-    /@grpc\/grpc-js\/build\/src\/server(?:-interceptors|-call)?\.js$/.test(path)
-      ? 'module.exports = {};'
-      : null,
+/**
+ * The index of grpc-js loads its server, which no code of the package uses or exports, and balancers
+ * that need load reports or many servers on one channel. Our channels have one member each.
+ */
+const UNUSED_GRPC =
+  /@grpc\/grpc-js\/build\/src\/(?:server(?:-interceptors|-call|-credentials)?|orca|load-balancer-(?:outlier-detection|weighted-round-robin))\.js$/;
+
+const WITHOUT_UNUSED_GRPC: Plugin = {
+  name: 'without-unused-grpc',
+  load: (path) => (UNUSED_GRPC.test(path) ? 'module.exports = { setup() {} };' : null),
 };
 
 const KUBERNETES_CHECK = `try {
@@ -69,7 +72,7 @@ export async function writeCode(directory: string): Promise<readonly string[]> {
     external: [PEERS, UNBUNDLED],
     // The files name each other over a thousand times. Stack traces still name the functions.
     chunkFileNames: '[hash:7].cjs',
-    plugins: [WITHOUT_GRPC_SERVER],
+    plugins: [WITHOUT_UNUSED_GRPC],
   });
   const chunks = output.filter((file) => file.type === 'chunk');
   for (const { isEntry, name, exports } of chunks) {

@@ -21,7 +21,7 @@ export async function writeTypes(directory: string): Promise<void> {
     // It warns of cycles in gRPC's types. The package suite compiles against the result.
     logLevel: 'silent',
     plugins: [
-      { name: 'comments', transform: withoutUnseenComments },
+      { name: 'without-proto-loader', transform: withoutProtoLoader },
       requireTool('rollup-plugin-dts').dts({ respectExternal: true }),
     ],
   });
@@ -36,11 +36,11 @@ export async function writeTypes(directory: string): Promise<void> {
   }
 }
 
-/** gRPC's types refer to those of protobufjs, which no caller of ours meets. */
-function withoutUnseenComments(code: string, path: string): string {
-  return path.includes('/node_modules/protobufjs/')
-    ? code.replace(/^ *\/\*\*.*?\*\/\s*/gms, '')
-    : code;
+/** gRPC's types import those of its loader and so of protobufjs, which no caller of ours meets. */
+function withoutProtoLoader(code: string): string {
+  return code.replace(/^import type \{ (.*) \} from '@grpc\/proto-loader';/gm, (_, names: string) =>
+    names.replace(/(\w+),?/g, 'type $1<_A = 0, _B = 0, _C = 0, _D = 0> = unknown;'),
+  );
 }
 
 /** tsc's indentation would be an eighth of the declarations. Editors ignore that of comments. */
