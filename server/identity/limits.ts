@@ -61,8 +61,9 @@ export const REFUSAL_DELAY_MS_MAX = 500;
 /** A client that pauses this long after a refusal needs no pacing. */
 export const REFUSAL_RUN_GAP_MS: number = REFUSAL_DELAY_MS_MAX + 400;
 
-/** Refused tokens that are remembered. Each is at most as long as a request's headers. */
+/** Refused tokens that are remembered, and their length: enough for a JWT, and 2 MB in all. */
 export const REFUSED_TOKENS_MAX = 1000;
+export const REFUSED_TOKEN_LENGTH_MAX = 2048;
 
 /** etcd: simple_token.go simpleTokenTTLResolution. */
 export const TOKEN_SWEEP_MS = 1000;

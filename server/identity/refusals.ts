@@ -7,6 +7,7 @@ import {
   REFUSAL_DELAY_MS_MAX,
   REFUSAL_RUN_GAP_MS,
   REFUSALS_UNPACED,
+  REFUSED_TOKEN_LENGTH_MAX,
   REFUSED_TOKENS_MAX,
 } from './limits.ts';
 
@@ -26,6 +27,7 @@ export class Refusals {
   }
 
   noteRefused(token: string): void {
+    if (token.length > REFUSED_TOKEN_LENGTH_MAX) return;
     const lastMs = this.#nowMs();
     const { sinceMs = lastMs, count = 0 } = this.#runOf(token) ?? {};
     this.#runs.delete(token);

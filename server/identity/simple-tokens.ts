@@ -52,6 +52,11 @@ export class SimpleTokens implements Tokens {
   readonly #streams: Map<string, Set<OpenStream>> = new Map();
   /** While the member catches up: the logins from the log, whose age it cannot know, by index. */
   #undated: Map<Holder, number> | undefined = undefined;
+  /**
+   * Logins from the log that their issuer has not listed yet. One that was applied late may have
+   * expired, so it is valid only on this member, as in etcd.
+   */
+  readonly #local: Set<Holder> = new Set();
   #isEnabled = false;
 
   constructor(ttlSeconds: number, clock: Clock) {
@@ -66,6 +71,11 @@ export class SimpleTokens implements Tokens {
 
   get isCatchingUp(): boolean {
     return this.#undated !== undefined;
+  }
+
+  /** True if the valid tokens are all known, and none of them is local. */
+  get isSettled(): boolean {
+    return !this.isCatchingUp && this.#local.size === 0;
   }
 
   /** Each use resets the token's TTL. */
@@ -103,6 +113,11 @@ export class SimpleTokens implements Tokens {
   }
 
   issue({ assigned }: IssuedLogin, done: (result: string | Error) => void): void {
+    const holder = this.#holders.get(hashOf(assigned));
+    if (holder !== undefined) {
+      this.#confirm(holder);
+      this.#use(holder, this.#clock.monotonicMs());
+    }
     done(assigned);
   }
 
@@ -114,6 +129,7 @@ export class SimpleTokens implements Tokens {
     // A login that is applied again, or late, does not make its token any younger.
     if (!this.#isEnabled || this.#holders.has(hash)) return token;
     const holder = this.#add(hash, name, this.#clock.monotonicMs());
+    this.#local.add(holder);
     if (this.#undated === undefined) this.#noteUnsaved(holder);
     else this.#undated.set(holder, index + 1);
     if (this.#holders.size > SIMPLE_TOKENS_MAX) this.#evict();
@@ -130,6 +146,10 @@ export class SimpleTokens implements Tokens {
 
   disable(): void {
     this.#isEnabled = false;
+    this.clear();
+  }
+
+  clear(): void {
     for (const holder of this.#holders.values()) this.#delete(holder);
   }
 
@@ -166,7 +186,7 @@ export class SimpleTokens implements Tokens {
     const records: TokenRecord[] = [];
     for (const holder of this.#holders.values()) {
       if (nowMs - holder.usedHereMs > usedHereWithinMs || this.#undated?.has(holder)) continue;
-      if (nowMs - holder.usedMs <= this.ttlMs) records.push(recordOf(holder, nowMs));
+      if (nowMs - holder.usedMs <= this.ttlMs) records.push(this.#recordOf(holder, nowMs));
     }
     return records;
   }
@@ -177,20 +197,25 @@ export class SimpleTokens implements Tokens {
     const holders = [...this.#unsaved];
     this.#unsaved.clear();
     for (const holder of holders) holder.savedMs = holder.usedMs;
-    return holders.map((holder) => recordOf(holder, nowMs));
+    return holders.map((holder) => this.#recordOf(holder, nowMs));
   }
 
-  /** Adds tokens that are known not to be revoked. The records were made `ageMs` ago. */
-  merge(records: readonly TokenRecord[], ageMs: number): void {
+  /**
+   * Adds tokens that are known not to be revoked. The records were made `ageMs` ago. This member's
+   * own are news to its peers if it stopped soon after a login.
+   */
+  merge(records: readonly TokenRecord[], ageMs: number, isOwn = false): void {
     if (!this.#isEnabled) return;
     const madeMs = this.#clock.monotonicMs() - ageMs;
-    for (const { hash, name, idleMs } of records) {
+    for (const { hash, name, idleMs, isLocal } of records) {
       const usedMs = madeMs - idleMs;
       const known = this.#holders.get(hash);
       if (known === undefined && this.#holders.size >= SIMPLE_TOKENS_MAX) continue;
       const holder = known ?? this.#add(hash, name, usedMs);
-      const wasUndated = this.#undated?.delete(holder) === true;
-      if (wasUndated || usedMs > holder.usedMs) holder.usedMs = usedMs;
+      if (isLocal && known === undefined) this.#local.add(holder);
+      const isDated = !isLocal && this.#confirm(holder);
+      holder.usedMs = Math.max(usedMs, isDated ? holder.usedHereMs : holder.usedMs);
+      if (isOwn) holder.usedHereMs = this.#clock.monotonicMs();
       if (holder.usedMs - holder.savedMs > this.lagMs) this.#noteUnsaved(holder);
     }
   }
@@ -248,6 +273,20 @@ export class SimpleTokens implements Tokens {
     if (nowMs - holder.savedMs > this.lagMs) this.#noteUnsaved(holder);
   }
 
+  /** Returns true if the token was local. */
+  #confirm(holder: Holder): boolean {
+    this.#undated?.delete(holder);
+    if (!this.#local.delete(holder)) return false;
+    this.#noteUnsaved(holder);
+    return true;
+  }
+
+  #recordOf(holder: Holder, nowMs: number): TokenRecord {
+    const { hash, identity, usedMs } = holder;
+    const isLocal = this.#local.has(holder);
+    return { hash, name: identity.name, idleMs: Math.ceil(nowMs - usedMs), isLocal };
+  }
+
   #noteUnsaved(holder: Holder): void {
     this.#unsaved.add(holder);
     this.onChanged();
@@ -280,6 +319,7 @@ export class SimpleTokens implements Tokens {
     if (token !== undefined) this.#shown.delete(token);
     this.#unsaved.delete(holder);
     this.#undated?.delete(holder);
+    this.#local.delete(holder);
     const holders = this.#holdersOf.get(identity.name);
     holders?.delete(holder);
     if (holders?.size === 0) this.#holdersOf.delete(identity.name);
@@ -289,8 +329,4 @@ export class SimpleTokens implements Tokens {
 /** A token has 91 random bits, so a plain hash cannot be reversed. */
 function hashOf(token: string): string {
   return createHash('sha256').update(token).digest().toString('base64url', 0, TOKEN_HASH_BYTES);
-}
-
-function recordOf({ hash, identity, usedMs }: Holder, nowMs: number): TokenRecord {
-  return { hash, name: identity.name, idleMs: Math.ceil(nowMs - usedMs) };
 }

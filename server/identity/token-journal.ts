@@ -14,7 +14,7 @@ import {
   JOURNAL_TOKENS_PER_MS,
 } from './limits.ts';
 import type { SimpleTokens } from './simple-tokens.ts';
-import { decodeTables, encodeTable, type TokenRecord } from './token-table.ts';
+import { decodeTables, encodeTable, type TableHead, type TokenRecord } from './token-table.ts';
 
 export interface JournalFile {
   /** Empty if there is no file. */
@@ -27,6 +27,7 @@ export interface JournalFile {
 export interface JournalDeps {
   readonly tokens: SimpleTokens;
   readonly rules: Pick<AccessRules, 'isEnabled' | 'revision'>;
+  readonly clusterId: bigint;
   readonly file: JournalFile;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -37,6 +38,7 @@ export class TokenJournal {
   readonly #deps: JournalDeps;
   /** The revision of the file; 'none' without one, and 'unknown' if it has to be replaced. */
   #revision: number | 'none' | 'unknown' = 'none';
+  #loadedRevision = 0;
   #appendedCount = 0;
   #isRunning = false;
   #isDue = false;
@@ -60,9 +62,12 @@ export class TokenJournal {
       if (text === '') return;
       this.#revision = 'unknown';
       const tables = decodeTables(text, tokens.ttlMs);
-      if (isSameHistory && rules.isEnabled && tables.every((t) => t.revision >= rules.revision)) {
-        for (const { records, wallMs } of tables)
-          tokens.merge(records, Math.max(0, clock.wallMs() - wallMs));
+      if (isSameHistory && rules.isEnabled && tables.every((table) => this.#isUsable(table))) {
+        // The newest first, since the table may fill up.
+        for (const { records, wallMs, revision } of tables.reverse()) {
+          tokens.merge(records, Math.max(0, clock.wallMs() - wallMs), true);
+          this.#loadedRevision = revision;
+        }
       } else await file.remove();
     } catch (error) {
       this.#revision = 'unknown';
@@ -70,8 +75,17 @@ export class TokenJournal {
     }
   }
 
+  /** Under a clock that is behind, the downtime is unknown. */
+  #isUsable({ cluster, revision, wallMs }: TableHead): boolean {
+    const { tokens, rules, clusterId, clock } = this.#deps;
+    const isOwn = cluster === clusterId.toString(16) && revision >= rules.revision;
+    return isOwn && wallMs <= clock.wallMs() + tokens.lagMs;
+  }
+
   /** Call it once the member has applied its log. */
   start(): void {
+    // The store and the log were put back to an earlier state.
+    if (this.#deps.rules.revision < this.#loadedRevision) this.#deps.tokens.clear();
     this.#isRunning = true;
     this.#deps.tokens.onChanged = () => this.#plan();
     this.#plan();
@@ -152,8 +166,9 @@ export class TokenJournal {
   }
 
   #encode(records: readonly TokenRecord[]): string {
-    const { tokens, rules, clock } = this.#deps;
+    const { tokens, rules, clusterId, clock } = this.#deps;
     const head = {
+      cluster: clusterId.toString(16),
       revision: rules.revision,
       index: 0,
       ttlMs: tokens.ttlMs,

@@ -59,14 +59,15 @@ export class TokenSharing {
   answer(usedWithinMs: number): string {
     const { tokens, rules, appliedIndex, clock } = this.#deps;
     if (this.#stopPulls === undefined) return '';
-    const isWhole = usedWithinMs === Number.POSITIVE_INFINITY && !tokens.isCatchingUp;
+    const isWhole = usedWithinMs === Number.POSITIVE_INFINITY && tokens.isSettled;
     const head = {
       revision: rules.revision,
       index: isWhole ? appliedIndex() : 0,
       ttlMs: tokens.ttlMs,
       wallMs: clock.wallMs(),
     };
-    return encodeTable(head, tokens.records(usedWithinMs));
+    const records = tokens.records(usedWithinMs).filter(({ isLocal }) => !isLocal);
+    return encodeTable(head, records);
   }
 
   /** Ends with the first whole table, when no peer has one, or at a deadline. */

@@ -1,16 +1,23 @@
 // The form in which simple tokens are written to the journal and sent to other members: lines of
 // JSON. A table is an object, followed by arrays of a user's name and pairs of hash and idle time.
+// The hash of a local token begins with a mark.
 
 import { TOKENS_PER_LINE } from './limits.ts';
+
+const LOCAL_MARK = '?';
 
 export interface TokenRecord {
   readonly hash: string;
   readonly name: string;
   /** The time since its login or last use. */
   readonly idleMs: number;
+  /** Only this member accepts it. */
+  readonly isLocal: boolean;
 }
 
 export interface TableHead {
+  /** The cluster's ID, in the journal. The transport checks that of a peer. */
+  readonly cluster?: string;
   /** Every revocation raises the auth revision, so the tokens are valid at this one. */
   readonly revision: number;
   /** Every valid token up to this log index is listed; 0 if some may be missing. */
@@ -27,14 +34,14 @@ export interface TokenTable extends TableHead {
 export function encodeTable(head: TableHead, records: readonly TokenRecord[]): string {
   const rows: (string | number)[][] = [];
   const openRows = new Map<string, (string | number)[]>();
-  for (const { hash, name, idleMs } of records) {
+  for (const { hash, name, idleMs, isLocal } of records) {
     let row = openRows.get(name);
     if (row === undefined || row.length > 2 * TOKENS_PER_LINE) {
       row = [name];
       rows.push(row);
       openRows.set(name, row);
     }
-    row.push(hash, idleMs);
+    row.push(isLocal ? LOCAL_MARK + hash : hash, idleMs);
   }
   return [head, ...rows].map((line) => `${JSON.stringify(line)}\n`).join('');
 }
@@ -61,7 +68,8 @@ function addRow({ records }: TokenTable, row: unknown, extraMs: number): boolean
   for (let i = 1; i < row.length; i += 2) {
     const [hash, idleMs]: unknown[] = [row[i], row[i + 1]];
     if (typeof name !== 'string' || typeof hash !== 'string' || !isCount(idleMs)) return false;
-    records.push({ hash, name, idleMs: idleMs + extraMs });
+    const isLocal = hash.startsWith(LOCAL_MARK);
+    records.push({ hash: hash.slice(Number(isLocal)), name, idleMs: idleMs + extraMs, isLocal });
   }
   return true;
 }

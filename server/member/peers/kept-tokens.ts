@@ -38,7 +38,7 @@ export function keepTokens(
       fetchTokens(connector(), membership.member(id)?.peerUrls ?? [], { clusterId, usedWithinMs }),
   });
   const file = storage.files && new TokenFile(storage.files.paths);
-  const journal = file && new TokenJournal({ ...shared, file, logger });
+  const journal = file && new TokenJournal({ ...shared, clusterId, file, logger });
   return {
     answer: (usedWithinMs) => sharing.answer(usedWithinMs),
     // A database of etcd's may come from a backup, and a forced cluster may have lost revocations.

@@ -178,7 +178,11 @@ describe('three members', () => {
         await outrunLog(leader);
         await cluster.restart(down);
       };
-      const tokens = await Promise.all(['ann', 'bob', 'cat'].map((name) => login(down, name)));
+      const tokens = await Promise.all([
+        login(down, 'ann'),
+        login(down, 'bob'),
+        login(leader, 'cat'),
+      ]);
       await whileDown(async () => {
         await auth.userChangePassword('ann', 'p');
         await auth.userDelete('bob');

@@ -19,12 +19,18 @@ function open(time: SteppedTime, ttlSeconds = 10, revision = 3) {
   const tokens = new SimpleTokens(ttlSeconds, time);
   tokens.enable();
   const rules = { isEnabled: true, revision };
+  const apply = (simpleToken: string, index = 7) =>
+    tokens.assign({ name: 'ada', simpleToken, index, revision });
   return {
     deps: { tokens, rules, clock: time, scheduler: time },
     tokens,
     rules,
-    login: (simpleToken: string, index = 7) =>
-      tokens.assign({ name: 'ada', simpleToken, index, revision }),
+    apply,
+    login: (simpleToken: string, index = 7) => {
+      const assigned = apply(simpleToken, index);
+      tokens.issue({ name: 'ada', revision, assigned }, () => undefined);
+      return assigned;
+    },
     knows: (token: string) => tokens.awaitedIndexOf(token) === 0,
   };
 }
@@ -44,12 +50,19 @@ describe('the journal', () => {
     };
   }
 
-  async function start(time: SteppedTime, file: File, ttlSeconds = 10, revision = 3) {
+  async function start(
+    time: SteppedTime,
+    file: File,
+    ttlSeconds = 10,
+    revision = 3,
+    { clusterId = 1n, applied = Math.max(3, revision) } = {},
+  ) {
     const member = open(time, ttlSeconds, revision);
     const warnings: string[] = [];
     const logger = { ...SILENT_LOGGER, warn: (text: string) => warnings.push(text) };
-    const journal = new TokenJournal({ ...member.deps, file, logger });
+    const journal = new TokenJournal({ ...member.deps, clusterId, file, logger });
     await journal.load(true);
+    member.rules.revision = applied;
     journal.start();
     return { ...member, journal, warnings };
   }
@@ -71,6 +84,29 @@ describe('the journal', () => {
     file.text += '["ada","cut sho';
     time.advance(downMs);
     expect((await start(time, file, ttlSeconds, revision)).knows(token)).toBe(isKnown);
+  });
+
+  it.each([
+    ['of another cluster', 0, 3, { clusterId: 2n }],
+    ['that is ahead of the whole log', 0, 2, { applied: 2 }],
+    ['from the future', 3_600_000, 3, {}],
+  ])('%s is not used', async (_, aheadMs, revision, options) => {
+    const [time, file] = [new SteppedTime(), new File()];
+    time.advance(aheadMs);
+    const before = await start(time, file);
+    const token = before.login('a');
+    await before.journal.stop();
+    expect((await start(time, file)).knows(token)).toBe(true);
+    expect((await start(new SteppedTime(), file, 10, revision, options)).knows(token)).toBe(false);
+  });
+
+  it('keeps a login that only the log has shown, still for this member alone', async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const before = await start(time, file);
+    const token = before.apply('a');
+    await before.journal.stop();
+    const { knows, tokens } = await start(time, file);
+    expect([knows(token), tokens.records()[0].isLocal]).toEqual([true, true]);
   });
 
   it('follows a token in use with few writes, and stays small', async () => {
@@ -125,7 +161,7 @@ describe('sharing', () => {
     const time = new SteppedTime();
     const [a, b] = pair(time);
     await pass(time, 500);
-    const [token] = [a.login('a'), b.login('a')];
+    const [token] = [a.login('a'), b.apply('a')];
     for (let i = 0; i < 10; i++) {
       await pass(time, 3000);
       a.tokens.holderOf(token, 3);
@@ -151,9 +187,23 @@ describe('sharing', () => {
     const time = new SteppedTime();
     const [a, b] = pair(time);
     await pass(time, 3000);
-    const token = a.login('a');
+    const token = a.apply('a');
+    a.tokens.holderOf(token, 3);
     await pass(time, 5000);
+    b.tokens.onSnapshot();
+    await pass(time, 200);
     expect([a.knows(token), b.knows(token)]).toEqual([true, false]);
+  });
+
+  it("keeps a login that a Go etcd has issued, although the peer's table lacks it", async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 500);
+    const token = a.apply('a');
+    b.tokens.onSnapshot();
+    b.apply('a');
+    await pass(time, 200);
+    expect(b.knows(token)).toBe(true);
   });
 
   it('after a snapshot, ends the logins that the peer has seen expire, and no later ones', async () => {
@@ -162,7 +212,7 @@ describe('sharing', () => {
     await pass(time, 500);
     const skipped = a.login('skipped', 1);
     b.tokens.onSnapshot();
-    const tokens = [skipped, b.login('expired', 9), b.login('later', 10)];
+    const tokens = [skipped, b.apply('expired', 9), b.apply('later', 10)];
     expect(tokens.map(b.knows)).toEqual([false, false, false]);
     await pass(time, 200);
     expect(tokens.map(b.knows)).toEqual([true, false, true]);
@@ -171,7 +221,7 @@ describe('sharing', () => {
   it('accepts the logins of the log when no peer answers', async () => {
     const time = new SteppedTime();
     const [a] = pair(time, true);
-    const token = a.login('a');
+    const token = a.apply('a');
     await pass(time, 2000);
     expect([a.tokens.isCatchingUp, a.knows(token)]).toEqual([false, true]);
   });
@@ -225,6 +275,13 @@ describe('refusals', () => {
   it('slow a loop down to two calls a second, but answer before a deadline', () => {
     expect(delays(40, 1).at(-1)).toBe(500);
     expect(Math.max(...delays(40, 1, 200))).toBe(50);
+  });
+
+  it('keep no long tokens', () => {
+    let nowMs = 0;
+    const [refusals, token] = [new Refusals(() => nowMs++), 't'.repeat(60_000)];
+    for (let i = 0; i < 40; i++) refusals.noteRefused(token);
+    expect(refusals.delayMsOf(token, Infinity)).toBe(0);
   });
 
   it('delay neither a few retries, nor calls at once, nor a client that pauses', () => {
