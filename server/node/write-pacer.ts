@@ -55,6 +55,8 @@ export class WritePacer {
   #pressedMs: number | undefined = undefined;
   /** This member's part of PACED_TURN_BYTES, since it also applies the writes of the others. */
   #turnBytes: number = PACED_TURN_BYTES;
+  /** Doubles in each turn once watchers cope. All writes at once would press them again. */
+  #growth = 1;
   #isTurnPlanned = false;
 
   constructor(deps: PacerDeps) {
@@ -94,6 +96,8 @@ export class WritePacer {
     const { lag, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     if (lag.isPressed) this.#pressedMs = nowMs;
+    const isOver = nowMs - (this.#pressedMs ?? Number.NEGATIVE_INFINITY) >= PACING_MS;
+    this.#growth = isOver ? 2 * this.#growth : 1;
     this.#allowance = this.#nextAllowance(lag.take());
     for (const lane of [this.#small, this.#large]) {
       lane.count = 0;
@@ -102,8 +106,9 @@ export class WritePacer {
     }
     this.#isTurnPlanned = false;
     if (this.waitingCount > 0) this.#planTurn();
-    else if (nowMs - (this.#pressedMs ?? nowMs) >= PACING_MS) {
+    else if (isOver) {
       this.#pressedMs = undefined;
+      this.#growth = 1;
       this.#allowance = Number.POSITIVE_INFINITY;
     }
   };
@@ -121,7 +126,8 @@ export class WritePacer {
 
   #hasRoom({ countMin, count, sizeBytes, waiting, waitingBytes }: Lane): boolean {
     if (waiting.size > PACED_WRITES_MAX || waitingBytes > this.#deps.bytesMax) return true;
-    return count < Math.max(countMin, this.#allowance) && sizeBytes < this.#turnBytes;
+    const hasBytes = sizeBytes < this.#growth * this.#turnBytes;
+    return hasBytes && count < Math.max(countMin, this.#allowance);
   }
 
   #releaseNext(lane: Lane): boolean {

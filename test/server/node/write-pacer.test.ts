@@ -94,7 +94,7 @@ describe('on a whole node', () => {
     member.setRoom(false);
     member.run(2, 100, POD);
     member.world.time.advance(PACING_MS);
-    member.run(1, 1, POD);
+    member.run(4, 100, POD);
     expect(member.run(5, 100, POD)).toBe(500);
   });
 
@@ -151,7 +151,7 @@ describe('the writes of a turn', () => {
       time.turn();
       return proposed.length;
     };
-    return { lag, proposed, submit, turn };
+    return { lag, proposed, submit, turn, time };
   }
 
   const TURN_WRITES = 64;
@@ -182,6 +182,15 @@ describe('the writes of a turn', () => {
     const { proposed, submit, turn } = createPacer(Infinity, voters);
     submit(1000, length);
     expect([proposed.length, turn(), turn()]).toEqual([count, count, count]);
+  });
+
+  it('double once watchers cope, although writes wait all the time', () => {
+    const { lag, submit, turn, time } = createPacer();
+    submit(9000, LARGE_BYTES);
+    turn();
+    time.lookMs = PACING_MS;
+    const counts = [turn(), turn(), turn(), turn(() => lag.noteFullStream())];
+    expect(counts).toEqual([2, 4, 8, 1].map((factor) => factor * TURN_WRITES));
   });
 
   it('go to users in rotation, each in order', () => {
