@@ -33,6 +33,7 @@ export const DENIED_FLAGS: readonly string[] = [
 export const RETIRED_FLAGS: readonly string[] = [
   'archive-require-encryption',
   'auth-end-revoked-streams',
+  'redirect-watches-when-cut-off',
 ];
 
 /** All certificate flags, and other ways to find a cluster: discovery and the proxy of 3.5. */

@@ -21,7 +21,7 @@ export function exampleCluster(
 }
 
 export const GOOD_SPECS: readonly EtcdClusterSpec[] = [
-  { options: { extraArgs: ['--archive-require-encryption'] } },
+  { options: { extraArgs: ['--archive-require-encryption', '--redirect-watches-when-cut-off'] } },
   {
     pod: { securityContext: { runAsUser: null, fsGroupChangePolicy: null, seccompProfile: null } },
   },
