@@ -4,6 +4,7 @@
 // string. Booleans stay strings, because whether "on" is a boolean depends on the key.
 
 import {
+  boolYaml11Tag,
   defineScalarTag,
   floatCoreTag,
   load,
@@ -47,24 +48,27 @@ const GO_SCHEMA = new Schema([
   ...EXPLICIT_TAGS,
 ]);
 
+/** For values whose keys are not ours: an unquoted "on" is true. */
+export const WITH_BOOLEANS: Schema = GO_SCHEMA.withTags(boolYaml11Tag);
+
 /** The first document of `text`; undefined for an empty one. Throws YAMLException. */
-export function parseYaml(text: string): unknown {
+export function parseYaml(text: string, schema: Schema = GO_SCHEMA): unknown {
   const document = firstDocument(text);
   if (!/^[^#\r\n]*[^#\s]/m.test(document)) return undefined;
   try {
-    return load(document, { schema: GO_SCHEMA, json: true });
+    return load(document, { schema, json: true });
   } catch (refusal) {
     if (!(refusal instanceof YAMLException)) throw refusal;
-    return loadIndented(document, refusal);
+    return loadIndented(document, schema, refusal);
   }
 }
 
 /** Retries with continuation lines indented. If that fails too, throws the original error. */
-function loadIndented(document: string, refusal: YAMLException): unknown {
+function loadIndented(document: string, schema: Schema, refusal: YAMLException): unknown {
   const indented = indentOpenLines(document);
   if (indented === document) throw refusal;
   try {
-    return load(indented, { schema: GO_SCHEMA, json: true });
+    return load(indented, { schema, json: true });
   } catch (cause) {
     if (cause instanceof YAMLException) throw refusal;
     throw cause;

@@ -118,10 +118,10 @@ async function moreHeaders(user: Json): Promise<Record<string, string | string[]
   const [tokenFile, uid, groups] = [textAt(user, 'tokenFile'), user['as-uid'], user['as-groups']];
   const headers: Record<string, string | string[]> = {};
   if (tokenFile) {
-    const token = await readFile(tokenFile, 'utf8').catch((error: unknown) => {
+    const token = await readToken(tokenFile).catch((error: unknown) => {
       if (!['token', 'client-key', 'client-key-data'].some((key) => user[key])) throw error;
     });
-    if (token?.trim()) headers['Authorization'] = `Bearer ${token.trim()}`;
+    if (token) headers['Authorization'] = `Bearer ${token}`;
   }
   // Node.js writes a header as Latin-1, and the API server reads UTF-8.
   const encoded = (text: unknown): string => Buffer.from(String(text)).toString('latin1');
@@ -135,6 +135,12 @@ async function moreHeaders(user: Json): Promise<Record<string, string | string[]
     if (Array.isArray(values)) headers[`Impersonate-Extra-${escaped}`] = values.map(encoded);
   }
   return headers;
+}
+
+async function readToken(path: string): Promise<string> {
+  const token = (await readFile(path, 'utf8')).trim();
+  if (token !== '') return token;
+  throw new Error(`read empty token from file "${path}": fill it, or remove tokenFile`);
 }
 
 /** A server without TLS and credentials: `kubectl proxy`, or a test. */

@@ -154,7 +154,8 @@ function clusterInfo(cluster: Json): Json {
 /** Errors never quote the output, which may have a token. */
 function credentialIn(output: string, command: string, apiVersion: unknown): Credential {
   const answer = parsed(output);
-  if (answer['kind'] !== 'ExecCredential' || answer['apiVersion'] !== apiVersion) {
+  const kind = answer['kind'] || 'ExecCredential';
+  if (kind !== 'ExecCredential' || answer['apiVersion'] !== apiVersion) {
     throw new Error(
       `${command} printed no ExecCredential of ${apiVersion}, which the kubeconfig names`,
     );

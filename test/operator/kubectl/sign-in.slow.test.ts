@@ -180,7 +180,12 @@ const INSECURE = { 'insecure-skip-tls-verify': true };
 const FAR = { server: `https://${HOST}:${port}` };
 const PLAIN = { server: `http://127.0.0.1:${plain}`, ...NO_CA };
 const PROXY = `127.0.0.1:${plain}`;
-const EXTENSIONS = [{ name: 'client.authentication.k8s.io/exec', extension: { audience: 'a' } }];
+const EXTENSIONS = [
+  {
+    name: 'client.authentication.k8s.io/exec',
+    extension: { audience: 'a', flags: [true, 'true', false] },
+  },
+];
 const VIA = `t, via ${HOST}`;
 
 /** What the servers see; or, where both must fail, the plugin's message. */
@@ -191,6 +196,7 @@ const TABLE: readonly Row[] = [
   ['impersonation through kubectl proxy', { user: { token: '', as: 'bob' }, cluster: PLAIN }, 'user=bob'],
   ['a token', {}, 't'],
   ['a token file, before a token', { user: { token: 't', tokenFile: write('token', 'from-file\n') } }, 'from-file'],
+  ['an empty token file, and a token', { user: { token: 't', tokenFile: write('empty', '') } }, 't'],
   ['a missing token file', { user: { tokenFile: 'gone' } }, /gone/],
   ['a password', { user: { username: 'u', password: 'p' } }, 'u:p'],
   ['a name without a password', { user: { username: 'u' } }, 'u:'],
@@ -217,6 +223,9 @@ const TABLE: readonly Row[] = [
   ['a program with an expiry', { user: program({}, { token: 'x', expirationTimestamp: '2099-01-01T00:00:00Z' }) }, 'x'],
   ['a program beside a token', { user: { ...program(), token: 't' } }, 't'],
   ['a program beside a certificate', { user: { ...program(), ...FILES } }, 'alice'],
+  ['a program beside an empty token file', { user: { ...program(), tokenFile: write('empty', '') } }, /read empty token/],
+  ['a program that prints no kind', { user: program({}, {}, JSON.stringify({ apiVersion: V1, status: { token: 'x' } })) }, 'x'],
+  ['a program that prints another kind', { user: program({}, {}, JSON.stringify({ apiVersion: V1, kind: 'Pod', status: { token: 'x' } })) }, /no ExecCredential/],
   ['a program that fails', { user: program({ args: ['fail'] }) }, /session has ended[\s\S]*exit code 3/],
   ['a missing program', { user: program({ command: 'gone', installHint: 'brew install gone' }) }, /gone not found.*brew install gone/],
   ['a program that prints a bare token', { user: program({}, {}, 'hunter2') }, /^(?![\s\S]*hunter2)[\s\S]*no ExecCredential/],
