@@ -17,22 +17,43 @@ const UNKNOWN_SIGNATURES = ['2a8648ce3d040301', '2a864886f70d01010e', '608648016
 const RSA_KEY = '06092a864886f70d010101';
 /** The version, the serial number and the signature algorithm end within these bytes. */
 const HEAD_BYTES = 56;
-/** The field "version 3" in DER. */
-const VERSION_3 = 'a003020102';
+/** RSA-PSS in DER, and where its parameters end at the latest. */
+const PSS = '2a864886f70d01010a';
+const PSS_HEAD_BYTES = 112;
+/** The parameters that Go knows: SHA-256, -384 or -512, twice, and a salt as long as the hash. */
+const PSS_PARAMETERS = ['1', '2', '3'].map(
+  (hash, index) => new RegExp(`650304020${hash}.+650304020${hash}(?:0500)?a2030201${index + 2}0`),
+);
+/** In DER: the basic constraints, a key usage with keyCertSign, and an nsCertType for a CA. */
+const BASIC_CONSTRAINTS = '0603551d13';
+const SIGNS_CERTIFICATES = /0603551d0f(?:0101..)?040.030.0..[4-7c-f]/;
+const NETSCAPE_CA = /06096086480186f8420101(?:0101..)?040403020..[^08]/;
 
 /** The leaf and its issuers. */
 export function chainOf(leaf: DetailedPeerCertificate): readonly DetailedPeerCertificate[] {
   const chain: DetailedPeerCertificate[] = [];
   let next: DetailedPeerCertificate | undefined = leaf;
-  // A root is its own issuer.
-  while (next !== undefined && !chain.includes(next) && chain.length < CHAIN_LENGTH_MAX) {
+  while (next !== undefined && chain.length < CHAIN_LENGTH_MAX) {
+    // A self-signed certificate is its own issuer, sometimes in a new object.
+    const { fingerprint256 } = next;
+    if (chain.some((each) => each.fingerprint256 === fingerprint256)) break;
     chain.push(next);
     next = next.issuerCertificate;
   }
   return chain;
 }
 
-/** Why Go would refuse a chain that OpenSSL has verified against the CA file `ca`. */
+/** Without basic constraints, a certificate of version 3 can be a root for OpenSSL, not for Go. */
+export function isCaOnlyForOpenSsl(der: Buffer): boolean {
+  if (der.includes(BASIC_CONSTRAINTS, 0, 'hex')) return false;
+  const hex = der.toString('hex');
+  return SIGNS_CERTIFICATES.test(hex) || NETSCAPE_CA.test(hex);
+}
+
+/**
+ * Why Go would refuse a chain that OpenSSL has verified against the CA file `ca`. Node shows the
+ * issuers that were sent, of which OpenSSL may have used a reissue.
+ */
 export function chainProblem(
   leaf: DetailedPeerCertificate,
   role: Role,
@@ -40,8 +61,8 @@ export function chainProblem(
 ): string | undefined {
   const chain = chainOf(leaf);
   for (const [depth, certificate] of chain.entries()) {
-    const problem = ownProblem(certificate, role, depth > 0);
-    const signature = signatureProblem(certificate);
+    const problem = ownProblem(certificate, role);
+    const signature = depth < chain.length - 1 ? signatureProblem(certificate) : undefined;
     if (problem === undefined && signature === undefined) continue;
     // Go looks no further than the first trusted certificate, and not at its signature.
     const trusted = readBundle(Buffer.from(ca).toString()).map(fingerprintOf);
@@ -52,23 +73,21 @@ export function chainProblem(
   return undefined;
 }
 
-function ownProblem(
-  certificate: PeerCertificate,
-  role: Role,
-  isIssuer: boolean,
-): string | undefined {
-  const { raw, ext_key_usage: purposes = [ANY_PURPOSE] } = certificate;
+function ownProblem(certificate: PeerCertificate, role: Role): string | undefined {
+  const { ext_key_usage: purposes = [ANY_PURPOSE] } = certificate;
   if (!purposes.includes(PURPOSES[role]) && !purposes.includes(ANY_PURPOSE)) {
     return 'certificate specifies an incompatible key usage';
-  }
-  if (isIssuer && !certificate.ca && hasInHead(raw, VERSION_3)) {
-    return `the CA "${certificate.subject?.CN}" lacks the basic constraint CA:TRUE`;
   }
   if (hasKnownKey(certificate)) return undefined;
   return 'a key in the chain is not RSA, Ed25519 or on a NIST curve';
 }
 
 function signatureProblem({ raw }: PeerCertificate): string | undefined {
+  if (hasInHead(raw, PSS)) {
+    const head = raw.toString('hex', 0, PSS_HEAD_BYTES);
+    if (PSS_PARAMETERS.some((known) => known.test(head))) return undefined;
+    return 'an RSA-PSS signature in the chain needs SHA-256, SHA-384 or SHA-512, and a salt of that length';
+  }
   if (!UNKNOWN_SIGNATURES.some((id) => hasInHead(raw, id))) return undefined;
   return 'a signature in the chain does not use SHA-256, SHA-384 or SHA-512';
 }
@@ -96,7 +115,7 @@ export function fitsHost(host: string, { raw, subjectaltname }: PeerCertificate)
   const address = host.replace(/^\[(.*)\]$/, '$1').replace(/%.*/, '');
   if (isIP(address) !== 0) return new X509Certificate(raw).checkIP(address) !== undefined;
   const name = host.replace(/\.$/, '').toLowerCase();
-  const patterns = [name, name.replace(/^[^.]+\./, '*.')];
+  const patterns = [host.toLowerCase(), name, name.replace(/^[^.]+\./, '*.')];
   const names = alternativeNames(subjectaltname, 'DNS');
   return name !== '' && names.some((each) => patterns.includes(each.toLowerCase()));
 }

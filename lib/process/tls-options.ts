@@ -10,9 +10,14 @@ import {
   type Server,
   type TlsOptions,
 } from 'node:tls';
-import { ANY_PURPOSE, chainProblem, hostProblem } from './certificate-checks.ts';
+import {
+  ANY_PURPOSE,
+  chainProblem,
+  hostProblem,
+  isCaOnlyForOpenSsl,
+} from './certificate-checks.ts';
 import { readBundle, splitBundle } from './pem-bundle.ts';
-import { systemContext } from './system-cas.ts';
+import { defaultAuthorities, systemContext } from './system-cas.ts';
 
 type Pem = string | Uint8Array;
 
@@ -36,14 +41,20 @@ const TRUSTED_FOR_BOTH = Buffer.from('3016301406082b0601050507030106082b06010505
 
 /** As in Go, every certificate of a CA file ends a chain, whether or not it is self-signed. */
 export function trusting(ca: Pem): SecureContextOptions & { readonly ca: Buffer } {
-  const blocks = splitBundle(Buffer.from(ca).toString()).map(withAnyPurpose);
+  const blocks = splitBundle(Buffer.from(ca).toString())
+    .filter((block) => !isCaOnlyForOpenSsl(derOf(block)))
+    .map(withAnyPurpose);
   // Node takes an empty string, unlike an empty buffer, for "the default CAs".
   return { ca: Buffer.from(blocks.join('\n')), allowPartialTrustChain: true };
 }
 
+function derOf(block: string): Buffer {
+  return Buffer.from(block.split('-----')[2] ?? '', 'base64');
+}
+
 /** OpenSSL ignores anyExtendedKeyUsage, unless a mark of trust replaces the check of purposes. */
 function withAnyPurpose(block: string): string {
-  if (!Buffer.from(block.split('-----')[2] ?? '', 'base64').includes(ANY_PURPOSE_ID)) return block;
+  if (!derOf(block).includes(ANY_PURPOSE_ID)) return block;
   const [certificate] = readBundle(block);
   if (!certificate?.keyUsage?.includes(ANY_PURPOSE)) return block;
   const marked = Buffer.concat([certificate.raw, TRUSTED_FOR_BOTH]).toString('base64');
@@ -75,12 +86,13 @@ export function dialOptions(
 export type ServerCheck = (host: string, certificate: PeerCertificate) => Error | undefined;
 
 /** Replaces Node's check of the host, which accepts a common name and parts of a label. */
-function serverCheck(ca: Pem = '', serverName?: string): ServerCheck {
+function serverCheck(ca: Pem | undefined, serverName?: string): ServerCheck {
   return (host, certificate) => {
+    const trusted = ca ?? defaultAuthorities().join('\n');
     const problem =
       hostProblem(serverName || host, certificate) ??
       // node:tls hands over the whole chain; its types know only the first link.
-      chainProblem(certificate as DetailedPeerCertificate, 'server', ca);
+      chainProblem(certificate as DetailedPeerCertificate, 'server', trusted);
     if (problem === undefined) return undefined;
     return Object.assign(new Error(`x509: ${problem}`), { code: REFUSED_SERVER });
   };

@@ -1,6 +1,7 @@
 // Explains why certificate files cannot be used. OpenSSL accepts a CA file without any certificate
 // and then refuses every connection, and its errors about keys name neither a file nor the cause.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { isCaOnlyForOpenSsl } from './certificate-checks.ts';
 import { splitBundle } from './pem-bundle.ts';
 
 export interface PemFile {
@@ -15,6 +16,15 @@ const AUTHORITY_KEY_ID = Buffer.from('0603551d23', 'hex');
 /** Throws for a CA file that has no certificate, or a damaged one. */
 export function checkAuthorities(file: PemFile): void {
   certificatesIn(file);
+}
+
+/** Names the certificates of a CA file that are left out. */
+export function ignoredAuthorities(file: PemFile): readonly string[] {
+  return certificatesIn(file).flatMap(({ raw }, index) =>
+    isCaOnlyForOpenSsl(raw)
+      ? `${file.path}: certificate number ${index + 1} is not trusted, because it may sign certificates and has no basic constraints: reissue it with CA:TRUE, or with CA:FALSE if it is a leaf`
+      : [],
+  );
 }
 
 /** Throws unless the first certificate of `chain` belongs to `key`. */

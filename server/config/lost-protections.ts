@@ -48,13 +48,6 @@ export function refuseLostProtections(
   if (config.audit?.policy === '' && config.audit.policyFile === '') {
     refuseEmpty(['audit-policy', 'audit-policy-file'], given, 'for the default policy');
   }
-  for (const [side, tls] of [
-    ['', config.clientTls],
-    ['peer-', config.peerTls],
-  ] as const) {
-    if (!tls.clientCertAuth || tls.trustedCaFile !== '') continue;
-    refuseEmpty([`${side}trusted-ca-file`], given, 'to admit every certificate of a public CA');
-  }
   if (isPlain(config)) refusePlainArchive(config, given);
 }
 

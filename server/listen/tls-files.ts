@@ -8,7 +8,6 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { ownerAdvice } from '../../lib/process/files.ts';
-import { defaultAuthorities } from '../../lib/process/system-cas.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { trusting } from '../../lib/process/tls-options.ts';
 import { checkAuthorities, checkKeyPair } from '../../lib/process/tls-problems.ts';
@@ -108,7 +107,8 @@ export class TlsFiles {
     const key = readPemFile(keyFile);
     checkKeyPair({ path: certFile, bytes: cert }, { path: keyFile, bytes: key });
     if (ca !== undefined) checkAuthorities({ path: trustedCaFile, bytes: ca });
-    const trusted = ca ?? (clientCertAuth ? defaultAuthorities().join('\n') : undefined);
+    // etcd trusts the system's CAs then, which lets in every customer of a public CA.
+    const trusted = ca ?? (clientCertAuth ? '' : undefined);
     const context: Context = {
       ...contextRules(this.#options),
       cert,

@@ -1,6 +1,6 @@
 // Makes certificates with any extension, key and signature, including those that no tool would
 // issue.
-import { createHash, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
+import { constants, createHash, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as X509 from '@peculiar/asn1-x509';
@@ -32,6 +32,9 @@ const SIGNATURES: Readonly<Record<string, string>> = {
   'ed25519 sha256': '1.3.101.112',
   'ed448 sha256': '1.3.101.113',
 };
+/** The parameters in DER, up to the length of the salt. */
+const PSS_WITH_SHA256 =
+  '3034a00f300d06096086480165030402010500a11c301a06092a864886f70d010108300d06096086480165030402010500a2030201';
 
 /** A field that is undefined leaves its extension out. */
 export interface Shape {
@@ -49,6 +52,10 @@ export interface Shape {
   readonly isVersion1?: boolean;
   readonly key?: keyof typeof KEYS;
   readonly hash?: 'sha1' | 'sha224';
+  /** Signs with RSA-PSS and a salt of so many bytes, less than 128. */
+  readonly salt?: number;
+  /** Takes the name and the keys of this certificate. */
+  readonly reissues?: Made;
   /** The first and the last day, counted from today. */
   readonly days?: readonly [number, number];
   /** In hex. */
@@ -76,13 +83,18 @@ export function makeLeaf(signer?: Made, shape: Shape = {}): Made {
 }
 
 function make(shape: Shape, signer: Made | undefined): Made {
-  const { name = `certificate ${++count}`, hash = 'sha256', days = [-1, 30] } = shape;
-  const keys = KEYS[shape.key ?? 'P-256']();
+  const { reissues, salt, hash = 'sha256', days = [-1, 30] } = shape;
+  const { name = `certificate ${++count}` } = reissues ?? shape;
+  const keys = reissues?.keys ?? KEYS[shape.key ?? 'P-256']();
   const { privateKey, publicKey } = signer?.keys ?? keys;
   const type = privateKey.asymmetricKeyType ?? '';
   const signature = new X509.AlgorithmIdentifier({
     algorithm: SIGNATURES[`${type} ${hash}`] ?? '',
     ...(type === 'rsa' && { parameters: null }),
+    ...(salt !== undefined && {
+      algorithm: '1.2.840.113549.1.1.10',
+      parameters: bytesOf(Buffer.concat([Buffer.from(PSS_WITH_SHA256, 'hex'), Buffer.of(salt)])),
+    }),
   });
   const dayOf = (day: number): Date => new Date(Date.now() + day * DAY_MS);
   const body = new X509.TBSCertificate({
@@ -97,7 +109,11 @@ function make(shape: Shape, signer: Made | undefined): Made {
       extensions: extensionsOf(shape, keys.publicKey, publicKey),
     }),
   });
-  const signed = sign(type.startsWith('ed') ? null : hash, encode(body), privateKey);
+  const pss = salt !== undefined && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: salt };
+  const signed = sign(type.startsWith('ed') ? null : hash, encode(body), {
+    key: privateKey,
+    ...pss,
+  });
   const whole = new X509.Certificate({
     tbsCertificate: body,
     signatureAlgorithm: signature,

@@ -1,13 +1,14 @@
 // Checks every certificate file of a configuration before a member starts, also those that it uses
 // only when it calls another member.
+import { wantsClientCertificate } from '../../../lib/base/client-certificates.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import type { Role } from '../../../lib/process/certificate-checks.ts';
 import { ownerAdvice } from '../../../lib/process/files.ts';
 import { readPemFile } from '../../../lib/process/text-file.ts';
 import {
-  checkAuthorities,
   checkKeyPair,
   commonNameProblem,
+  ignoredAuthorities,
   type PemFile,
   sameSubjectProblem,
 } from '../../../lib/process/tls-problems.ts';
@@ -20,8 +21,18 @@ import { refusalOf } from './trial-handshake.ts';
 export async function checkCertificates(config: ServerConfig): Promise<readonly string[]> {
   const { peerTls, initialAdvertisePeerUrls } = config;
   const ofClients = await checkClientSide(config);
-  const ofPeers = await checkSide(peerTls, initialAdvertisePeerUrls, ['server', 'client']);
-  return [...new Set([...ofClients, ...ofPeers])];
+  const roles: Role[] = wantsClientCertificate(peerTls) ? ['server', 'client'] : ['server'];
+  const ofPeers = await checkSide(peerTls, initialAdvertisePeerUrls, roles);
+  const missing = [...missingCaFile(config.clientTls, 'client'), ...missingCaFile(peerTls, 'peer')];
+  return [...new Set([...missing, ...ofClients, ...ofPeers])];
+}
+
+function missingCaFile(tls: TlsConfig, side: 'client' | 'peer'): readonly string[] {
+  if (!tls.clientCertAuth || tls.trustedCaFile !== '') return [];
+  const prefix = side === 'peer' ? '--peer-' : '--';
+  return [
+    `${prefix}client-cert-auth without a CA file refuses every ${side} over TLS: name their CA in ${prefix}trusted-ca-file`,
+  ];
 }
 
 /** etcd: starts without reading the files if no listener needs them. */
@@ -40,13 +51,12 @@ async function checkSide(
   roles: readonly Role[],
 ): Promise<readonly string[]> {
   const ca = tls.trustedCaFile === '' ? undefined : read(tls.trustedCaFile);
-  if (ca !== undefined) checkAuthorities(ca);
+  const problems: (string | undefined)[] = ca === undefined ? [] : [...ignoredAuthorities(ca)];
   const served = [tls.certFile, tls.keyFile];
   const pairs = {
     server: served,
     client: tls.clientCertFile === '' ? served : [tls.clientCertFile, tls.clientKeyFile],
   };
-  const problems: (string | undefined)[] = [];
   for (const role of ['server', 'client'] as const) {
     const [certFile = '', keyFile = ''] = pairs[role];
     if (certFile === '' || keyFile === '') continue;

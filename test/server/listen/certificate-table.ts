@@ -60,10 +60,18 @@ function belowPinned(shape: Shape): Layout {
   return { trusted, chain: [makeLeaf(chain[0])] };
 }
 
+/** A root without basic constraints, its reissue with them, and a leaf that fits both. */
+function reissued(arrange: (old: Made, fixed: Made, leaf: Made) => Layout): Layout {
+  const old = makeCa(undefined, NO_CONSTRAINTS);
+  return arrange(old, makeCa(undefined, { reissues: old, serial: '01' }), makeLeaf(old));
+}
+
 const EXPIRED: Shape = { days: [-9, -2] };
 const NO_CONSTRAINTS: Shape = { isCa: undefined };
 const UNKNOWN_CRITICAL: Shape = { more: [['1.3.6.1.4.1.32473.1', '0500', true]] };
 const NETSCAPE_SERVER: Shape = { more: [['2.16.840.1.113730.1.1', '03020640']] };
+const NETSCAPE_CA: Shape = { more: [['2.16.840.1.113730.1.1', '03020204']] };
+const SIGNING_LEAF: Shape = { ...NO_CONSTRAINTS, usages: ['digitalSignature', 'keyCertSign'] };
 const SAME: Shape = { name: 'same', hasKeyIds: false };
 /** Node.js 24 raised OpenSSL's security level. */
 const SHORT_KEYS: readonly [Roles, RegExp] =
@@ -86,13 +94,15 @@ export const CERTIFICATES: readonly Row[] = [
 
   ['a pinned leaf', pinned({}, makeCa()), 'both'],
   ['a pinned leaf that is self-signed', pinned({}), 'both'],
+  ['the same, which only signs', pinned({ usages: ['digitalSignature'] }), 'both'],
   ['a pinned leaf that has expired', pinned(EXPIRED, makeCa()), 'none'],
   ['a pinned leaf for servers', pinned({ purposes: ['server'] }, makeCa()), 'server'],
   ['a pinned leaf for any purpose', pinned({ purposes: ['any'] }), 'both'],
   ['a CA as its own leaf', pinned({ isCa: true, usages: ['keyCertSign'] }), 'both', 'none', /digitalSignature/],
   ['another leaf of a pinned leaf\'s CA', family((_, ca, leaf) => ({ trusted: [leaf], chain: [makeLeaf(ca), ca] })), 'none'],
   ['a leaf that a pinned leaf signed', belowPinned({}), 'none'],
-  ['the same, without basic constraints', belowPinned({ ...NO_CONSTRAINTS, usages: ['digitalSignature', 'keyCertSign'] }), 'none'],
+  ['the same, without basic constraints', belowPinned(SIGNING_LEAF), 'none'],
+  ['a pinned leaf that could sign so', pinned(SIGNING_LEAF), 'both', 'none', /no basic constraints/],
 
   ['a leaf without purposes', direct({ purposes: undefined }), 'both'],
   ['a leaf for servers', direct({ purposes: ['server'] }), 'server'],
@@ -126,6 +136,10 @@ export const CERTIFICATES: readonly Row[] = [
   ['a trusted CA without key usages', trusting({ usages: undefined }), 'both'],
   ['a trusted CA that is no CA', trusting({ isCa: false }), 'none'],
   ['a root without basic constraints', direct({}, NO_CONSTRAINTS), 'none'],
+  ['the same, of the Netscape type "CA"', direct({}, { ...NO_CONSTRAINTS, ...NETSCAPE_CA, usages: undefined }), 'none'],
+  ['a reissued root, with the old one sent', reissued((old, fixed, leaf) => ({ trusted: [fixed], chain: [leaf, old] })), 'both'],
+  ['a reissued root after the old one', reissued((old, fixed, leaf) => ({ trusted: [old, fixed], chain: [leaf] })), 'both', 'both', /no basic constraints/],
+  ['a reissued root that is only sent', reissued((old, fixed, leaf) => ({ trusted: [old], chain: [leaf, fixed] })), 'none'],
   ['a sent CA without basic constraints', sending(NO_CONSTRAINTS), 'none'],
   ['a root of version 1', direct({ hasKeyIds: false }, { isVersion1: true }), 'both'],
   ['a path that is too long', sending({}, { pathLength: 0 }), 'none'],
@@ -154,6 +168,9 @@ export const CERTIFICATES: readonly Row[] = [
   ['a sent CA with secp256k1', sending({ key: 'secp256k1' }), 'none'],
   ['a leaf signed with SHA-1', direct({ hash: 'sha1' }), 'none'],
   ['a leaf signed with SHA-224', direct({ hash: 'sha224' }), 'none'],
+  ['a leaf signed with RSA-PSS', direct({ salt: 32 }, { key: 'rsa2048' }), 'both'],
+  ['the same, with a longer salt', direct({ salt: 64 }, { key: 'rsa2048' }), 'none'],
+  ['a root signed with SHA-224', direct({}, { hash: 'sha224' }), 'both'],
   ['a root signed with SHA-1', direct({}, { hash: 'sha1' }), 'both'],
   // OpenSSL adds that CA to a member's own chain, and some versions then refuse to send it.
   ['a trusted CA signed with SHA-1', trusting({ hash: 'sha1' }), 'both', 'both', /^$|too weak/],

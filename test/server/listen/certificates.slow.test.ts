@@ -14,6 +14,7 @@ import { connect, createServer } from 'node:tls';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import { readTlsFiles } from '../../../client/tls.ts';
+import { must } from '../../../lib/base/assert.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import type { ServerConfig } from '../../../server/config/config.ts';
@@ -102,11 +103,17 @@ async function isTrusted(layout: Layout, call: Caller): Promise<boolean> {
   }
 }
 
-function etcdctl(program: string, ...first: readonly string[]): Caller {
+const [GO_CTL, OUR_CTL] = [[goEtcdctl], [process.execPath, PROGRAMS.etcdctl]];
+
+/** `variable` names the CA file. */
+function etcdctl(
+  [program = '', ...first]: readonly string[],
+  { host = HOST, variable = 'ETCDCTL_CACERT' } = {},
+): Caller {
   return (ca, port, proxyPort, fail) => {
-    const flags = [`--endpoints=https://${HOST}:${port}`, `--cacert=${ca}`, '--dial-timeout=1m'];
+    const flags = [`--endpoints=https://${host}:${port}`, '--dial-timeout=1m'];
     const args = [...first, ...flags, '--command-timeout=1m', 'get', 'a'];
-    const env = { HTTPS_PROXY: `http://127.0.0.1:${proxyPort}` };
+    const env = { HTTPS_PROXY: `http://127.0.0.1:${proxyPort}`, [variable]: ca };
     const child = execFile(program, args, { env }, fail);
     const ended = once(child, 'close');
     return () => child.kill('SIGKILL') && ended;
@@ -154,9 +161,9 @@ describe.each(CERTIFICATES)('%s', (_name, layout, inGo, here = inGo, told = unde
   it('is judged as the table says', async () => {
     expect({
       'Go etcd': await isServed(go, layout),
-      "Go's etcdctl": await isTrusted(layout, etcdctl(goEtcdctl)),
+      "Go's etcdctl": await isTrusted(layout, etcdctl(GO_CTL)),
       member: await isServed(ours, layout),
-      etcdctl: await isTrusted(layout, etcdctl(process.execPath, PROGRAMS.etcdctl)),
+      etcdctl: await isTrusted(layout, etcdctl(OUR_CTL)),
       peer: await isTrusted(layout, peer),
       'operator and plugin': await isTrusted(layout, kubernetes),
     }).toEqual({
@@ -198,27 +205,74 @@ it("etcdutl check judges a server's certificate whose CA is not in the CA file",
   );
 });
 
-it("verifies clients with the system's CAs if no file names any", async () => {
-  const ca = makeCa(makeCa());
-  const { cert, key } = makeLeaf(ca);
-  const env = { SSL_CERT_FILE: write('system.crt', ca.cert) };
-  const args = [
-    `--cert-file=${write('own.crt', cert)}`,
-    `--key-file=${write('own.key', key)}`,
-    '--client-cert-auth',
-  ];
-  for (const kind of ['etcd', 'ours'] as const) {
-    await TestCluster.run({ kind, env, args }, async (cluster) => {
-      const member = await cluster.create({ name: 'a' });
-      for (const use of ['listen', 'advertise'])
-        member.addFlag(`--${use}-client-urls=https://${member.endpoint}`);
-      await cluster.foundWith([member]);
-      const served = [ca, makeCa()].map((by) =>
-        isServed(cluster, { trusted: [], chain: [makeLeaf(by)] }),
-      );
-      expect(await Promise.all(served), kind).toEqual([true, false]);
-    });
+it.each([
+  ['the same, which only signs', true],
+  ['a root signed with SHA-224', true],
+  ['a leaf signed with SHA-224', false],
+])('judges alike with the default CAs: %s', async (name, isAccepted) => {
+  const [, layout] = must(
+    CERTIFICATES.find(([each]) => each === name),
+    'the table has the row',
+  );
+  for (const [program, variable] of [
+    [GO_CTL, 'SSL_CERT_FILE'],
+    [OUR_CTL, 'SSL_CERT_FILE'],
+    [OUR_CTL, 'NODE_EXTRA_CA_CERTS'],
+  ] as const) {
+    expect(await isTrusted(layout, etcdctl(program, { variable })), variable).toBe(isAccepted);
   }
+});
+
+it.each([
+  [`${HOST}.`, `${HOST}.`, true],
+  [`${HOST}.`, HOST, true],
+  [HOST, `${HOST}.`, false],
+])('matches a final dot as Go does: %s and the name %s', async (host, name, isAccepted) => {
+  const ca = makeCa();
+  const layout: Layout = { trusted: [ca], chain: [makeLeaf(ca, { names: [name] })] };
+  for (const program of [GO_CTL, OUR_CTL]) {
+    expect(await isTrusted(layout, etcdctl(program, { host }))).toBe(isAccepted);
+  }
+});
+
+it("judges a peer's certificate as a client's only if peers ask for one", async () => {
+  const { cert, key } = makeLeaf(makeCa(), { purposes: ['server'] });
+  const files = [
+    `--peer-cert-file=${write('own.crt', cert)}`,
+    `--peer-key-file=${write('own.key', key)}`,
+  ];
+  expect(await checkCertificates(configured(...files))).toEqual([]);
+  const ca = `--peer-trusted-ca-file=${write('ca.crt', makeCa().cert)}`;
+  expect(await checkCertificates(configured(...files, ca))).toEqual([
+    expect.stringMatching(/as a client's certificate/),
+  ]);
+});
+
+it('trusts no client without a CA file, and says so', async () => {
+  const ca = makeCa();
+  const { cert, key } = makeLeaf(ca);
+  const system = write('system.crt', ca.cert);
+  const env = { SSL_CERT_FILE: system, NODE_EXTRA_CA_CERTS: system };
+  const flagsOf = (side: string): string[] => [
+    `--${side}cert-file=${write('own.crt', cert)}`,
+    `--${side}key-file=${write('own.key', key)}`,
+    `--${side}client-cert-auth`,
+  ];
+  await TestCluster.run({ kind: 'ours', env, args: flagsOf('') }, async (cluster) => {
+    const member = await cluster.create({ name: 'a' });
+    for (const use of ['listen', 'advertise'])
+      member.addFlag(`--${use}-client-urls=https://${member.endpoint}`);
+    await cluster.foundWith([member]);
+    expect(await isServed(cluster, { trusted: [], chain: [makeLeaf(ca)] })).toBe(false);
+  });
+  const urls = ['listen-client', 'advertise-client', 'listen-peer'].map(
+    (use, index) => `--${use}-urls=https://127.0.0.1:${index + 1}`,
+  );
+  const config = configured(...flagsOf(''), ...flagsOf('peer-'), ...urls);
+  expect(await checkCertificates(config)).toEqual([
+    expect.stringMatching(/refuses every client.*--trusted-ca-file/),
+    expect.stringMatching(/refuses every peer.*--peer-trusted-ca-file/),
+  ]);
 });
 
 it('takes over from Go etcd under an intermediate CA, also after a reload', async () => {
