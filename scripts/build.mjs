@@ -2,8 +2,9 @@
 // JavaScript because it runs before anything is compiled.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isatty } from 'node:tty';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
@@ -24,7 +25,7 @@ const wanted = fingerprint();
 const [built, count] = readStamp();
 const isWhole = count === String(countBuilt());
 if (!isWhole || built !== wanted) {
-  if (process.stderr.isTTY) process.stderr.write('Building etcd-ts...\n');
+  if (isatty(2)) writeSync(2, 'Building etcd-ts...\n');
   rmSync(STAMP, { force: true });
   if (!isWhole) rmSync(COMPILED, { force: true });
   run(join(ROOT, 'node_modules/.bin/tsc'), ['-p', 'tsconfig.build.json']);

@@ -24,7 +24,7 @@ const ENTRIES = {
 };
 
 /**
- * The index of grpc-js loads its server, which no code of the package uses or exports, and balancers
+ * The index of grpc-js loads its server, which the package neither uses nor exports, and balancers
  * that need load reports or many servers on one channel. Our channels have one member each.
  */
 const UNUSED_GRPC =
