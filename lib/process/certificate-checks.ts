@@ -45,7 +45,8 @@ export function chainOf(leaf: DetailedPeerCertificate): readonly DetailedPeerCer
 
 /** Without basic constraints, a certificate of version 3 can be a root for OpenSSL, not for Go. */
 export function isCaOnlyForOpenSsl(der: Buffer): boolean {
-  if (der.includes(BASIC_CONSTRAINTS, 0, 'hex')) return false;
+  // The serial number is in the head, and may be any bytes.
+  if (der.includes(BASIC_CONSTRAINTS, HEAD_BYTES, 'hex')) return false;
   const hex = der.toString('hex');
   return SIGNS_CERTIFICATES.test(hex) || NETSCAPE_CA.test(hex);
 }

@@ -215,7 +215,7 @@ export class SimpleTokens implements Tokens {
       if (isLocal && known === undefined) this.#local.add(holder);
       const isDated = !isLocal && this.#confirm(holder);
       holder.usedMs = Math.max(usedMs, isDated ? holder.usedHereMs : holder.usedMs);
-      if (isOwn) holder.usedHereMs = this.#clock.monotonicMs();
+      if (isOwn && !this.#local.has(holder)) holder.usedHereMs = this.#clock.monotonicMs();
       if (holder.usedMs - holder.savedMs > this.lagMs) this.#noteUnsaved(holder);
     }
   }

@@ -23,16 +23,16 @@ export async function checkCertificates(config: ServerConfig): Promise<readonly 
   const ofClients = await checkClientSide(config);
   const roles: Role[] = wantsClientCertificate(peerTls) ? ['server', 'client'] : ['server'];
   const ofPeers = await checkSide(peerTls, initialAdvertisePeerUrls, roles);
-  const missing = [...missingCaFile(config.clientTls, 'client'), ...missingCaFile(peerTls, 'peer')];
-  return [...new Set([...missing, ...ofClients, ...ofPeers])];
+  return [...new Set([...missingCaFile(config), ...ofClients, ...ofPeers])];
 }
 
-function missingCaFile(tls: TlsConfig, side: 'client' | 'peer'): readonly string[] {
-  if (!tls.clientCertAuth || tls.trustedCaFile !== '') return [];
-  const prefix = side === 'peer' ? '--peer-' : '--';
-  return [
-    `${prefix}client-cert-auth without a CA file refuses every ${side} over TLS: name their CA in ${prefix}trusted-ca-file`,
-  ];
+/** A member that refuses all clients would look healthy. A lone one needs no peers. */
+function missingCaFile({ clientTls, peerTls }: ServerConfig): readonly string[] {
+  const lacksFile = (tls: TlsConfig): boolean => tls.clientCertAuth && tls.trustedCaFile === '';
+  const problem = (prefix: string, side: string): string =>
+    `${prefix}client-cert-auth without a CA file refuses every ${side} over TLS: name their CA in ${prefix}trusted-ca-file, or remove the flag`;
+  if (lacksFile(clientTls)) throw new ListenError(problem('--', 'client'));
+  return lacksFile(peerTls) ? [problem('--peer-', 'peer')] : [];
 }
 
 /** etcd: starts without reading the files if no listener needs them. */

@@ -106,7 +106,12 @@ describe('the journal', () => {
     const token = before.apply('a');
     await before.journal.stop();
     const { knows, tokens } = await start(time, file);
-    expect([knows(token), tokens.records()[0].isLocal]).toEqual([true, true]);
+    const [record] = tokens.records();
+    expect([knows(token), record.isLocal]).toEqual([true, true]);
+    // Its issuer says that it is older, and the start was no use of it.
+    tokens.merge([{ ...record, idleMs: 9000, isLocal: false }], 0);
+    time.advance(1001);
+    expect(knows(token)).toBe(false);
   });
 
   it('follows a token in use with few writes, and stays small', async () => {

@@ -248,31 +248,22 @@ it("judges a peer's certificate as a client's only if peers ask for one", async 
   ]);
 });
 
-it('trusts no client without a CA file, and says so', async () => {
-  const ca = makeCa();
-  const { cert, key } = makeLeaf(ca);
-  const system = write('system.crt', ca.cert);
-  const env = { SSL_CERT_FILE: system, NODE_EXTRA_CA_CERTS: system };
+it('without a CA file, refuses to start for clients and warns for peers', async () => {
+  const { cert, key } = makeLeaf(makeCa());
   const flagsOf = (side: string): string[] => [
     `--${side}cert-file=${write('own.crt', cert)}`,
     `--${side}key-file=${write('own.key', key)}`,
     `--${side}client-cert-auth`,
   ];
-  await TestCluster.run({ kind: 'ours', env, args: flagsOf('') }, async (cluster) => {
-    const member = await cluster.create({ name: 'a' });
-    for (const use of ['listen', 'advertise'])
-      member.addFlag(`--${use}-client-urls=https://${member.endpoint}`);
-    await cluster.foundWith([member]);
-    expect(await isServed(cluster, { trusted: [], chain: [makeLeaf(ca)] })).toBe(false);
-  });
   const urls = ['listen-client', 'advertise-client', 'listen-peer'].map(
     (use, index) => `--${use}-urls=https://127.0.0.1:${index + 1}`,
   );
-  const config = configured(...flagsOf(''), ...flagsOf('peer-'), ...urls);
-  expect(await checkCertificates(config)).toEqual([
-    expect.stringMatching(/refuses every client.*--trusted-ca-file/),
+  await expect(checkCertificates(configured(...flagsOf(''), ...urls.slice(0, 2)))).rejects.toThrow(
+    /refuses every client.*--trusted-ca-file/,
+  );
+  expect(await checkCertificates(configured(...flagsOf('peer-'), urls[2]))).toContainEqual(
     expect.stringMatching(/refuses every peer.*--peer-trusted-ca-file/),
-  ]);
+  );
 });
 
 it('takes over from Go etcd under an intermediate CA, also after a reload', async () => {
