@@ -309,7 +309,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     page: 'compat/README.md',
     steps: [
       { parts: [16], minutes: 30, usualMinutes: 15 },
-      { name: 'integration-proxy', parts: [16], minutes: 15, usualMinutes: 5, args: '--proxy all' },
+      { name: 'integration-proxy', parts: [2], minutes: 15, usualMinutes: 5, args: '--proxy all' },
       { name: 'integration-control', parts: 'full', minutes: 30, args: '--control' },
     ],
   },

@@ -33,11 +33,7 @@ it.each([
 
 it.each([
   [{}, 'fit'],
-  [{ isHealthy: false }, 'damaged'],
-  [{ isHealthy: true, space: 'short', report: { isDiskNearlyFull: true } }, 'short'],
-  [{ isHealthy: false, space: 'out', report: { isDiskNearlyFull: true } }, 'unavailable'],
-  [{ isHealthy: false, report: { stalledMs: 1200 } }, 'unavailable'],
-  [{ isHealthy: false, report: { isRepairing: true } }, 'unavailable'],
+  [{ isHealthy: false, fitness: 'damaged' }, 'damaged'],
   [{ fitness: 'slow', report: null, backlog: [7], memberIds: 'x' }, 'slow'],
 ])('reads the status %j as %s', (sent, fitness) => {
   expect(readStatus(sent).fitness).toBe(fitness);

@@ -44,8 +44,7 @@ it('leaves the key of a slow request out of the report, but not its phases', () 
   const traces = new RequestTraces(100, new EntryTimes(), { wallMs: () => 1000 }, logger);
   const subject = () => ({ operation: 'put', detail: { key: 'PRIVATE' } });
   traces.trace({ content: { times: { applyMs: 1 }, subject }, startedMs: 1, peer: {} }, 500);
-  // Every released plugin leaves out `request`, but not `detail`.
-  expect(JSON.parse(lines[0])).toMatchObject({ request: '{key:PRIVATE; }', detail: '{}' });
+  expect(JSON.parse(lines[0]).detail).toBe('{key:PRIVATE; }');
   expect(redactLine(lines[0])).not.toContain('PRIVATE');
   expect(redactLine(lines[0])).toContain('"longest":"apply"');
 });
