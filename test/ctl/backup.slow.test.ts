@@ -150,17 +150,18 @@ describe('in a folder', () => {
       expect(readdirSync(volume, { recursive: true })).toEqual(before);
     };
 
-    it.each(['this release', 'an earlier one'])('of %s serves only its own request', async (by) => {
+    it('of a restore serves only its own request', async () => {
       const volume = mkdtempSync(join(folder, 'used-'));
-      const name = `${by.length}.db`;
+      const name = 'used.db';
       await report(save(name, bucket()));
       const restored = await report(restore(volume, name));
-      if (by === 'this release') await refuses(volume, restore(volume, name, '--sha256=00'));
-      else rmSync(join(volume, 'etcd-ts-owner'), { force: true });
+      await refuses(volume, restore(volume, name, '--sha256=00'));
       await refuses(volume, restore(volume, 'another.db'));
       await refuses(volume, restore(volume, name, '--initial-cluster-token=another'));
       await refuses(volume, claim(volume, 'm1'));
       expect(await report(restore(volume, name))).toEqual(restored);
+      rmSync(join(volume, 'etcd-ts-owner'));
+      await refuses(volume, restore(volume, name));
     });
 
     it('of a member serves only that member', async () => {
