@@ -2,6 +2,7 @@
 // Method: a member that is killed and started again under watches and leases; clients that do not
 // read, do not end, or speak nonsense. A failure means that one application, or one bad moment of
 // the cluster, takes all others with it.
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Client, type ClientDuplexStream, credentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -81,6 +82,7 @@ describe('a client', () => {
     const before = await proxyMetric(proxy.address, 'process_resident_memory_bytes');
     const slow = new Client(proxy.address, credentials.createInsecure());
     const stream = openWatch(slow, 'large');
+    await once(stream, 'data');
     const quick = proxy.client.watches.open('large');
     await quick.whenCreated();
     stream.pause();
