@@ -87,8 +87,9 @@ export type ServerCheck = (host: string, certificate: PeerCertificate) => Error 
 
 /** Replaces Node's check of the host, which accepts a common name and parts of a label. */
 function serverCheck(ca: Pem | undefined, serverName?: string): ServerCheck {
+  let trusted = ca;
   return (host, certificate) => {
-    const trusted = ca ?? defaultAuthorities().join('\n');
+    trusted ??= defaultAuthorities().join('\n');
     const problem =
       hostProblem(serverName || host, certificate) ??
       // node:tls hands over the whole chain; its types know only the first link.
