@@ -1,4 +1,4 @@
-// Erasing a value: docs/security.md.
+// Erasing a value: docs/erase.md.
 import { deepStrictEqual, ok } from 'node:assert';
 import { createHash } from 'node:crypto';
 import { until } from '../../support/until.ts';
@@ -7,7 +7,7 @@ import { Cluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';
 import type { Procedure, Site } from '../site.ts';
 
-const PAGE = 'docs/security.md';
+const PAGE = 'docs/erase.md';
 const BLOCKS = {
   archive: block('docs/archive.md', 'file:///mnt/archive'),
   online: block(PAGE, 'etcdctl defrag'),
