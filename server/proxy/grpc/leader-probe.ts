@@ -40,6 +40,13 @@ export class LeaderProbe {
     this.#isStarted = true;
   }
 
+  /** Resolves once a member has a leader or each was asked anew, since `isLost` lags a return. */
+  async recheck(): Promise<void> {
+    const { caller, wait } = this.#deps;
+    const dueCount = this.#failureCount + caller.pool.endpoints.length;
+    while (this.#isLost && this.#failureCount < dueCount) await wait(LEADER_PROBE_MS);
+  }
+
   async #run(): Promise<void> {
     const { caller, clock, wait } = this.#deps;
     for (;;) {

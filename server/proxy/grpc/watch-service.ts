@@ -57,17 +57,8 @@ class WatchProxyCall implements BidiListener {
     this.#keySpace = keySpace;
     this.#leader = leader;
     leader.start();
-    if (requiresLeader(call)) {
-      leader.listeners.add(this.#endWithoutLeader);
-      this.#endWithoutLeader();
-    }
-    const token = tokenOf(call);
-    if (token === '' || call.finished) return;
     call.pause();
-    void accounts.of(token).then((account) => {
-      this.#account = account;
-      call.resume();
-    });
+    void this.#admit(accounts).then(() => call.resume());
   }
 
   onMessage(call: BidiCall, message: Uint8Array): void {
@@ -138,6 +129,19 @@ class WatchProxyCall implements BidiListener {
   remove(watcher: ClientWatcher): void {
     this.#watchers.delete(watcher.id);
     this.#behind.delete(watcher);
+  }
+
+  /** Ends the stream if it lacks a leader that it requires, and learns whose stream it is. */
+  async #admit(accounts: Accounts): Promise<void> {
+    const call = this.#call;
+    const token = tokenOf(call);
+    if (requiresLeader(call)) {
+      await this.#leader.recheck();
+      if (call.finished) return;
+      this.#leader.listeners.add(this.#endWithoutLeader);
+      this.#endWithoutLeader();
+    }
+    if (token !== '' && !call.finished) this.#account = await accounts.of(token);
   }
 
   readonly #endWithoutLeader = (): void => {

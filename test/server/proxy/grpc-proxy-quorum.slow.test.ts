@@ -62,11 +62,9 @@ it('keeps watches in an election, and without a quorum ends only those that requ
 
     await cluster.restart(second);
     await put('three');
-    await retried('a new watch that requires a leader', async () => {
-      const again = await watch(client, true);
-      await until('its answer', () => again.error !== '' || again.values.includes('three'));
-      expect(again.error).toBe('');
-    });
+    const again = await watch(client, true);
+    await until('its answer', () => again.error !== '' || again.values.includes('three'));
+    expect(again.error).toBe('');
     await put('four');
     await until('the last event', () =>
       [patient, late].every(({ values }) => values.includes('four')),
