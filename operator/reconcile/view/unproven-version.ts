@@ -21,31 +21,44 @@ export function failingWith(view: ClusterView, { pod, object }: MemberView): str
   return object.status?.failingWith ?? (isRebuilt ? view.podVersion : podVersion(pod.metadata));
 }
 
-/** Other members run, and none of them with a version that this one has failed with. */
+/** True if the member's failure counts against its version, or it is kept for the last voters. */
 export function isOnUnprovenVersion(view: ClusterView, member: MemberView): boolean {
+  const pod = suspectPod(member);
+  if (pod === undefined) return false;
+  if (isKeptOutByNode(view, member, pod)) return protectsLastVoters(view, member, pod);
+  return isAloneWithVersion(view, member, pod);
+}
+
+/** True if only its node keeps the member down, and it is kept to protect the last voters. */
+export function isKeptForLastVoters(view: ClusterView, member: MemberView): boolean {
+  const pod = suspectPod(member);
+  return (
+    pod !== undefined && isKeptOutByNode(view, member, pod) && protectsLastVoters(view, member, pod)
+  );
+}
+
+/** The member's Pod, unless a lost or full volume or a lost node explains its failure. */
+function suspectPod(member: MemberView): Pod | undefined {
   const { pod, isVolumeLost, isNodeLost } = member;
-  if (pod === undefined || isVolumeLost || isNodeLost) return false;
   // A roll begins with members that are short of space. If one runs out, the version is innocent.
   const hasSteppedBack = hasShortDisk(member) && member.answer?.disk?.fitness === 'unavailable';
-  if (hasSteppedBack || hasFullVolume(member)) return false;
-  if (isKeptOutByNode(view, member, pod)) {
-    if (!mayStrandLastVoters(view, pod)) return false;
-    // A successor on another node does not prove that the remaining members can restart.
-    if (hasRiskyRestart(view, member, pod)) return true;
-  }
+  return isVolumeLost || isNodeLost || hasSteppedBack || hasFullVolume(member) ? undefined : pod;
+}
+
+/** True if the roll must wait for this stranded member, since its next restart could end the quorum. */
+function protectsLastVoters(view: ClusterView, member: MemberView, pod: Pod): boolean {
+  if (!mayStrandLastVoters(view, pod)) return false;
+  // A successor on another node does not prove that the remaining members can restart.
+  return hasRiskyRestart(view, member, pod) || isAloneWithVersion(view, member, pod);
+}
+
+/** Other members run, and none of them with a version that this one has failed with. */
+function isAloneWithVersion(view: ClusterView, member: MemberView, pod: Pod): boolean {
   const failed = [failingWith(view, member), podVersion(pod.metadata)];
   const running = view.members.flatMap((other) =>
     other !== member && other.isPodReady && other.pod ? podVersion(other.pod.metadata) : [],
   );
   return running.length > 0 && !running.some((version) => failed.includes(version));
-}
-
-/** True if only its node keeps the member down, and it is kept to protect the last voters. */
-export function isKeptForLastVoters(view: ClusterView, member: MemberView): boolean {
-  const { pod } = member;
-  return (
-    pod !== undefined && isKeptOutByNode(view, member, pod) && isOnUnprovenVersion(view, member)
-  );
 }
 
 /** True if the Pod is unschedulable for a reason that its former version would have met too. */
