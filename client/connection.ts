@@ -23,7 +23,7 @@ import { ClosableCredentials } from './closable-credentials.ts';
 import { publishConnection } from './diagnostics.ts';
 import { badAddress, type DialFailure, findDialFailure } from './dial-failure.ts';
 import { type Endpoint, isSecure, parseEndpoint } from './endpoint.ts';
-import { findProxyFailure, proxyFor, proxyOptions } from './http-proxy.ts';
+import { openTunnel, proxyFor, proxyOptions } from './http-proxy.ts';
 import {
   CHANNEL_CALLS_MAX,
   KEEP_ALIVE_TIME_MS,
@@ -327,9 +327,9 @@ export class Connection {
 
   #tryConnection(): Promise<DialFailure | undefined> {
     const { signal } = this.#closing;
-    return this.#proxy === undefined
-      ? findDialFailure(this.endpoint, this.#tls, signal)
-      : findProxyFailure(this.endpoint, this.#proxy, signal);
+    const proxy = this.#proxy;
+    const tunnel = proxy && (() => openTunnel(this.endpoint, proxy, signal));
+    return findDialFailure(this.endpoint, this.#tls, signal, tunnel);
   }
 
   /** Determines why the connection fails, in parallel with the next attempt of grpc-js. */

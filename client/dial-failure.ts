@@ -2,7 +2,7 @@
 // separate connection checks each step: DNS, port, both certificates and HTTP/2. The messages match
 // those of etcd's Go client, because people search for them.
 
-import { connect as connectTcp, type Socket } from 'node:net';
+import { connect as connectTcp, Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { dialOptions, REFUSED_SERVER } from '../lib/process/tls-options.ts';
 import { type Endpoint, isSecure, type SocketPlace } from './endpoint.ts';
@@ -37,7 +37,7 @@ export interface DialFailure {
   readonly message: string;
 }
 
-type Cause = Omit<DialFailure, 'endpoint'>;
+export type Cause = Omit<DialFailure, 'endpoint'>;
 
 const NEEDS_TLS: Cause = {
   kind: 'needsTls',
@@ -100,21 +100,27 @@ const TLS_ALERT_TYPE = 21;
 
 /**
  * Returns undefined if the member responds correctly. Never rejects, and ends when aborted or after
- * PROBE_TIMEOUT_MS.
+ * PROBE_TIMEOUT_MS. `openTunnel` connects in place of TCP, or gives the cause why it cannot.
  */
 export async function findDialFailure(
   endpoint: Endpoint,
   tls: TlsOptions | undefined,
   signal: AbortSignal,
+  openTunnel?: () => Promise<Socket | Cause>,
 ): Promise<DialFailure | undefined> {
   const { place, text } = endpoint;
   if (typeof place === 'string') return badAddress(endpoint);
   const secured = isSecure(endpoint, tls !== undefined) ? (tls ?? {}) : undefined;
-  const cause = await new Probe(place, secured).run(signal);
+  const probe = async (options: TlsOptions | undefined): Promise<ProbeEnd> => {
+    const tunnel = await openTunnel?.();
+    const isOpen = tunnel === undefined || tunnel instanceof Socket;
+    return isOpen ? await new Probe(place, options, tunnel).run(signal) : tunnel;
+  };
+  const cause = await probe(secured);
   if (cause === undefined) return undefined;
   if (cause.kind !== 'closed') return { endpoint: text, ...cause };
   // A TLS port and a port without HTTP/2 both close silently; a TLS probe tells them apart.
-  const withTls = await new Probe(place, { skipVerify: true }).run(signal);
+  const withTls = await probe({ skipVerify: true });
   return { endpoint: text, ...(withTls?.kind === 'withoutTls' ? NOT_ETCD : NEEDS_TLS) };
 }
 
@@ -144,19 +150,21 @@ class Probe {
   readonly #place: SocketPlace;
   /** Undefined for a connection without TLS. */
   readonly #tls: TlsOptions | undefined;
+  readonly #tunnel: Socket | undefined;
   #isConnected: boolean;
   #isSecured: boolean;
 
-  constructor(place: SocketPlace, tls: TlsOptions | undefined) {
+  constructor(place: SocketPlace, tls: TlsOptions | undefined, tunnel: Socket | undefined) {
     this.#place = place;
     this.#tls = tls;
-    this.#isConnected = false;
+    this.#tunnel = tunnel;
+    this.#isConnected = tunnel !== undefined;
     this.#isSecured = false;
   }
 
   run(signal: AbortSignal): Promise<ProbeEnd> {
     return new Promise((resolve) => {
-      let socket: Socket | undefined;
+      let socket = this.#tunnel;
       const finish = (cause: ProbeEnd): void => {
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);
@@ -175,7 +183,8 @@ class Probe {
       socket.on('connect', () => {
         this.#isConnected = true;
       });
-      socket.on(this.#tls === undefined ? 'connect' : 'secureConnect', () => {
+      if (this.#tls === undefined) socket.write(PREFACE);
+      socket.on('secureConnect', () => {
         this.#isSecured = true;
         socket?.write(PREFACE);
       });
@@ -193,9 +202,10 @@ class Probe {
   #connect(): Socket | TLSSocket {
     const place = this.#place;
     const tls = this.#tls;
-    if (tls === undefined) return connectTcp(place);
+    if (tls === undefined) return this.#tunnel ?? connectTcp(place);
     const serverName = tls.serverName ?? ('host' in place ? place.host : 'localhost');
-    return connectTls({ ...place, ...dialOptions({ ...tls, serverName }), ALPNProtocols: ['h2'] });
+    const route = this.#tunnel === undefined ? place : { socket: this.#tunnel };
+    return connectTls({ ...route, ...dialOptions({ ...tls, serverName }), ALPNProtocols: ['h2'] });
   }
 
   /** Checks the first bytes: a member begins with a SETTINGS frame. */

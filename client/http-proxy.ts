@@ -1,8 +1,9 @@
 // Chooses the HTTP proxy of an endpoint by the rules of Go's net/http/httpproxy. gRPC for Go treats
 // every endpoint as an https URL, so HTTP_PROXY never applies.
 import { request } from 'node:http';
+import type { Socket } from 'node:net';
 import { chooseProxy, type HttpProxy, proxyHeaders } from '../lib/process/proxy-rules.ts';
-import { type DialFailure, dialErrorText } from './dial-failure.ts';
+import { type Cause, dialErrorText } from './dial-failure.ts';
 import type { Endpoint } from './endpoint.ts';
 import { PROBE_TIMEOUT_MS } from './limits.ts';
 
@@ -23,19 +24,19 @@ export function proxyOptions(endpoint: Endpoint, proxy: HttpProxy | undefined): 
   };
 }
 
-/** Why the proxy opens no tunnel to the endpoint; undefined if it does. Never rejects. */
-export function findProxyFailure(
+/** A tunnel to the endpoint, or the cause why the proxy opens none. Never rejects. */
+export function openTunnel(
   endpoint: Endpoint,
   proxy: HttpProxy,
   signal: AbortSignal,
-): Promise<DialFailure | undefined> {
+): Promise<Socket | Cause> {
   const place = { host: proxy.host.replace(/[[\]]/g, ''), port: proxy.port };
   const path = encodeURI(endpoint.authority).replace('%5B', '[').replace('%5D', ']');
   const headers = { host: path, ...proxyHeaders(proxy) };
   return new Promise((resolve) => {
     const fail = (reason: string): void => {
       const message = `proxy ${proxy.host}:${proxy.port} (see HTTPS_PROXY and NO_PROXY): ${reason}`;
-      resolve({ endpoint: endpoint.text, kind: 'unreachable', message });
+      resolve({ kind: 'unreachable', message });
     };
     const call = request({
       ...place,
@@ -45,10 +46,11 @@ export function findProxyFailure(
       signal,
       timeout: PROBE_TIMEOUT_MS,
     });
-    call.on('connect', ({ statusCode, statusMessage }, socket) => {
+    call.on('connect', ({ statusCode, statusMessage }, socket, head) => {
+      socket.unshift(head);
+      if (statusCode === 200) return resolve(socket);
       socket.destroy();
-      if (statusCode === 200) resolve(undefined);
-      else fail(`${statusCode} ${statusMessage}`);
+      fail(`${statusCode} ${statusMessage}`);
     });
     call.on('timeout', () => {
       fail('i/o timeout');

@@ -2,9 +2,12 @@
 // member with TLS and client certificates, one without, and sockets that behave like neither, each
 // asked in every wrong way. A failure means an operator who sees "context deadline exceeded" and
 // guesses.
-import { createServer, type Server } from 'node:net';
+import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { pipeline } from 'node:stream';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { findDialFailure } from '../../client/dial-failure.ts';
@@ -174,6 +177,36 @@ describe('a call', () => {
   it('tells of a certificate that the member misses after the handshake', async () => {
     const error = await failure([`https://${secured.endpoint}`], CA);
     expect(error.dialFailures.map(({ kind }) => kind)).toEqual(['untrustedClient']);
+  });
+
+  it.each([
+    ['untrustedServer', 'https', () => secured.endpoint, { serverName: 'localhost' }],
+    ['untrustedServer', 'https', () => secured.endpoint, OWN],
+    ['untrustedClient', 'https', () => secured.endpoint, { ...CA, serverName: 'localhost' }],
+    ['needsTls', 'http', () => secured.endpoint, undefined],
+    ['withoutTls', 'https', () => plain.endpoint, CA],
+    ['notEtcd', 'http', () => `127.0.0.1:${plain.peerPort}`, undefined],
+  ])('finds %s behind HTTPS_PROXY', async (kind, scheme, target, tls) => {
+    const proxy = createHttpServer().listen(0, '127.0.0.1');
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      proxy.close();
+    });
+    proxy.on('connect', (_, socket) => {
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      const member = connect(Number(target().split(':')[1]), '127.0.0.1');
+      pipeline(socket, member, socket, () => undefined);
+    });
+    await once(proxy, 'listening');
+    for (const name of ['grpc_proxy', 'no_grpc_proxy', 'NO_PROXY', 'no_proxy'])
+      vi.stubEnv(name, '');
+    vi.stubEnv('HTTPS_PROXY', `127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+    await using client = new EtcdClient({ endpoints: [`${scheme}://member.invalid:1`], tls });
+    const kinds = () =>
+      client.kv
+        .get('a', { timeoutMs: 200 })
+        .catch((error) => error.dialFailures.map((f) => f.kind));
+    await expect.poll(kinds, { timeout: 10_000 }).toEqual([kind]);
   });
 
   it('does not wait for an endpoint without a port', async () => {
