@@ -10,9 +10,17 @@ import type { EffectiveSetting } from '../../server/cli/effective-settings.ts';
 import { loadMember, SETTINGS_FLAGS } from './member-settings.ts';
 
 export const checkConfigCommand: Command = {
-  use: 'check-config [--config-file {file}] [--environment-file {file}] [-- {flags of the member}]',
+  use: 'check-config [--config-file {file}] [--environment-file {file}] [--all] [-- {flags of the member}]',
   short: "Prints a member's settings with their sources, and fails on mistakes",
-  flags: SETTINGS_FLAGS,
+  flags: [
+    ...SETTINGS_FLAGS,
+    {
+      name: 'all',
+      kind: 'bool',
+      initial: false,
+      usage: 'also print the settings that are not set',
+    },
+  ],
   run: checkConfig,
 };
 
@@ -23,7 +31,9 @@ async function checkConfig(invocation: Invocation): Promise<void> {
     const { effectiveSettings } = await import('../../server/cli/effective-settings.ts');
     const { inspectSettings } = await import('./dry-run.ts');
     const { inspectBitnamiSettings } = await import('./check-stored.ts');
-    printSettings(effectiveSettings(loaded.config, loaded.settings));
+    const settings = effectiveSettings(loaded.config, loaded.settings);
+    const isSet = ({ name }: EffectiveSetting): boolean => loaded.settings.values.isGiven(name);
+    printSettings(invocation.flags.bool('all') ? settings : settings.filter(isSet));
     problems.push(...(await inspectSettings(loaded.config)));
     problems.push(...(await inspectBitnamiSettings(loaded.config, problems)));
   }

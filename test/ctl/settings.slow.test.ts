@@ -21,8 +21,21 @@ describe('check-config', () => {
   const check = (flags: string[], env = {}) =>
     utl.run(['check-config', '--', ...NAMED, ...flags], { env });
 
-  it('prints each setting with its source, and creates nothing', async () => {
-    const { status, stdout } = await check([], { ETCD_SNAPSHOT_COUNT: '7' });
+  it('prints only the settings that were set', async () => {
+    const { stdout } = await check(['--log-level=info'], { ETCD_SNAPSHOT_COUNT: '7' });
+    expect(stdout.split('\n').map((line) => line.replace(/ +/g, ' '))).toEqual([
+      'name flag a',
+      'data-dir flag absent',
+      'snapshot-count variable 7',
+      'log-level flag info',
+      'The configuration is valid.',
+      '',
+    ]);
+  });
+
+  it('prints each setting with its source for --all, and creates nothing', async () => {
+    const env = { ETCD_SNAPSHOT_COUNT: '7' };
+    const { status, stdout } = await utl.run(['check-config', '--all', '--', ...NAMED], { env });
     expect(stdout).toMatch(/^name +flag +a$/m);
     expect(stdout).toMatch(/^snapshot-count +variable +7$/m);
     expect(stdout).toMatch(/^archive-retention +default +168h0m0s$/m);
