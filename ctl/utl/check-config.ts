@@ -17,7 +17,7 @@ export const checkConfigCommand: Command = {
     {
       name: 'all',
       kind: 'bool',
-      initial: false,
+      initial: 'false',
       usage: 'also print the settings that are not set',
     },
   ],
