@@ -45,7 +45,7 @@ function suspectPod(member: MemberView): Pod | undefined {
   return isVolumeLost || isNodeLost || hasSteppedBack || hasFullVolume(member) ? undefined : pod;
 }
 
-/** True if the roll must wait for this stranded member, since its next restart could end the quorum. */
+/** True if the roll must wait for this stranded member, or a restart could end the quorum. */
 function protectsLastVoters(view: ClusterView, member: MemberView, pod: Pod): boolean {
   if (!mayStrandLastVoters(view, pod)) return false;
   // A successor on another node does not prove that the remaining members can restart.
