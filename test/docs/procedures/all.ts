@@ -6,6 +6,7 @@ import { ENCRYPTION } from './encryption.ts';
 import { ERASURE } from './erasure.ts';
 import { FIRST_STEPS } from './first-steps.ts';
 import { MIGRATIONS } from './migrations.ts';
+import { MOVE_TO_TLS } from './move-to-tls.ts';
 import { REPAIRS } from './repairs.ts';
 import { STARTS } from './starts.ts';
 import { TRIAL } from './trial.ts';
@@ -21,6 +22,7 @@ export const PROCEDURES: readonly Procedure[] = [
   ...MIGRATIONS,
   ...REPAIRS,
   ...STARTS,
+  MOVE_TO_TLS,
   ...USERS,
   ...FIRST_STEPS,
 ];
