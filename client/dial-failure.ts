@@ -56,6 +56,12 @@ const WITHOUT_TLS: Cause = {
     'the server does not speak TLS',
 };
 
+/** A proxy also closes a tunnel like this when the member is down. */
+const TUNNEL_CLOSED: Cause = {
+  kind: 'unreachable',
+  message: 'EOF; the proxy closed the tunnel without an answer (see HTTPS_PROXY and NO_PROXY)',
+};
+
 /** The connection was closed without an answer, which may mean several things. */
 const CLOSED = { kind: 'closed' } as const;
 
@@ -121,6 +127,7 @@ export async function findDialFailure(
   if (cause.kind !== 'closed') return { endpoint: text, ...cause };
   // A TLS port and a port without HTTP/2 both close silently; a TLS probe tells them apart.
   const withTls = await probe({ skipVerify: true });
+  if (withTls?.kind === 'unreachable') return { endpoint: text, ...withTls };
   return { endpoint: text, ...(withTls?.kind === 'withoutTls' ? NOT_ETCD : NEEDS_TLS) };
 }
 
@@ -218,7 +225,7 @@ class Probe {
   /** The connection was closed without an answer. */
   #cutOff(): Exclude<ProbeEnd, undefined> {
     if (this.#tls === undefined) return CLOSED;
-    if (!this.#isSecured) return WITHOUT_TLS;
+    if (!this.#isSecured) return this.#tunnel === undefined ? WITHOUT_TLS : TUNNEL_CLOSED;
     const message = 'error reading server preface: EOF';
     if (this.#tls.cert === undefined) return { kind: 'other', message };
     const hint = 'the server may not trust the client certificate';
@@ -239,7 +246,8 @@ class Probe {
       const { kind, message } = SYSTEM_ERRORS[code] ?? { kind: 'other', message: error.message };
       return { kind, message: this.#dialing(`connect: ${message}`) };
     }
-    if (this.#tls === undefined) return this.#cutOff();
+    const isReset = !this.#isSecured && (code === 'ECONNRESET' || code === 'EPIPE');
+    if (this.#tls === undefined || isReset) return this.#cutOff();
     return tlsCause(error, code, this.#isSecured);
   }
 
@@ -287,7 +295,7 @@ function tlsCause(error: Error, code: string, isSecured: boolean): Cause {
   }
   const isPlain =
     code === 'EPROTO' || /wrong version number|packet length too long/.test(error.message);
-  if (!isSecured && (isPlain || code === 'ECONNRESET')) return WITHOUT_TLS;
+  if (!isSecured && isPlain) return WITHOUT_TLS;
   return { kind: 'other', message: `authentication handshake failed: ${error.message}` };
 }
 

@@ -25,6 +25,7 @@ const OWN = readTlsFiles({
   key: file('client.key'),
 });
 
+const closedPort = await freePort();
 let plain: ServerProcess;
 let secured: ServerProcess;
 /** Takes connections and says nothing. */
@@ -186,6 +187,8 @@ describe('a call', () => {
     ['needsTls', 'http', () => secured.endpoint, undefined],
     ['withoutTls', 'https', () => plain.endpoint, CA],
     ['notEtcd', 'http', () => `127.0.0.1:${plain.peerPort}`, undefined],
+    ['unreachable', 'http', () => `127.0.0.1:${closedPort}`, undefined],
+    ['unreachable', 'https', () => `127.0.0.1:${closedPort}`, CA],
   ])('finds %s behind HTTPS_PROXY', async (kind, scheme, target, tls) => {
     const proxy = createHttpServer().listen(0, '127.0.0.1');
     onTestFinished(() => {
