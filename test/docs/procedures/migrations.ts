@@ -3,7 +3,7 @@ import { strictEqual } from 'node:assert';
 import { dirname } from 'node:path';
 import { debianEtcd } from '../../support/releases.ts';
 import { until } from '../../support/until.ts';
-import { type Block, block } from '../blocks.ts';
+import { type Block, block, read } from '../blocks.ts';
 import { Cluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';
 import type { Procedure, Site } from '../site.ts';
@@ -70,7 +70,17 @@ async function inPlace(site: Site, go: string): Promise<void> {
       strictEqual(JSON.parse(answer).etcdcluster, version);
     });
 
-  await first.sh('cp docs/examples/infra1.yaml /etc/etcd/config.yaml');
+  // A file replaces the shell's variables, so it has to repeat those that ask for certificates.
+  const security = ['client', 'peer'].map(
+    (side) => `${side}-transport-security:
+  cert-file: /etc/etcd/infra1.crt
+  key-file: /etc/etcd/infra1.key
+  trusted-ca-file: /etc/etcd/ca.crt
+  client-cert-auth: true
+`,
+  );
+  const settings = [read('docs/examples/infra1.yaml'), ...(site.isSecure ? security : [])];
+  await first.write('/etc/etcd/config.yaml', settings.join(''));
   await first.follow(IN_PLACE.check, /InitialCorruptCheck/);
   await swapAll(IN_PLACE.swap, '/opt/etcd-ts/bin');
   await restartAll('');
