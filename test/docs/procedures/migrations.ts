@@ -81,7 +81,14 @@ async function inPlace(site: Site, go: string): Promise<void> {
   );
   const settings = [read('docs/examples/infra1.yaml'), ...(site.isSecure ? security : [])];
   await first.write('/etc/etcd/config.yaml', settings.join(''));
-  await first.follow(IN_PLACE.check, /InitialCorruptCheck/);
+  const urls = [
+    '--listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379',
+    '--listen-peer-urls http://10.0.0.1:2380 --initial-advertise-peer-urls http://10.0.0.1:2380',
+  ];
+  // The page abridges "a member's present settings", and certificates need an https URL.
+  await first.follow(IN_PLACE.check, /InitialCorruptCheck/, {
+    '--name infra1': `--name infra1 ${urls.join(' ')}`,
+  });
   await swapAll(IN_PLACE.swap, '/opt/etcd-ts/bin');
   await restartAll('');
   await until('the cluster version rises', hasVersion('3.7.0'));
