@@ -17,7 +17,6 @@ function phases(size: ClusterSize, about: string): Experiment {
     section: SECTION,
     about: `${about}, phases of SIZE s`,
     size: 20,
-    isOnce: true,
     isPublishedWhole: true,
     run: (binary, emit, seconds, isOurs) =>
       runPhases(binary, emit, isOurs ? size : unlimited, seconds),

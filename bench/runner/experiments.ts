@@ -145,7 +145,6 @@ export const EXPERIMENTS: readonly Experiment[] = [
     section: 'At everyday rates',
     about: 'three members, SIZE minutes at 60 puts/s of 1 KB on 100 keys',
     size: 5,
-    isOnce: true,
     run: { together: (sides, _, minutes) => runEveryday(sides, minutes) },
   },
   {

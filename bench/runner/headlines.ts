@@ -41,8 +41,8 @@ function ratioLines(results: readonly RowResult[]): string[] {
   const head = ["ours to etcd's; less is better", ...sizes.map(({ title }) => title)];
   return [
     ...['', ...tableLines(['left', ...sizes.map(() => 'right' as const)], head, rows), ''],
-    "The table replays the calls of a cluster's API servers. Each figure is from one run. The first phase directly follows the creation of the",
-    'objects on new members.',
+    "The table replays the calls of a cluster's API servers. Each figure compares the medians of three runs. The first phase directly",
+    'follows the creation of the objects on new members.',
   ];
 }
 
