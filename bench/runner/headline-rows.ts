@@ -166,5 +166,6 @@ export const RATIOS: readonly (readonly [work: string, figure: string])[] = [
   ['p99 at rest, in the first phase', 'at rest: p99 of writes, ms'],
   ['p99 at rest, in the last phase', 'at rest afterwards: p99 of writes, ms'],
   ["p99 around the leader's death", "leader's death: p99 of writes, ms"],
+  ['failed calls around that death', "leader's death: failed calls"],
   ['anonymous memory at the peak', 'peak: anonymous memory, MB'],
 ];

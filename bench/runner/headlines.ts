@@ -42,7 +42,7 @@ function ratioLines(results: readonly RowResult[]): string[] {
   return [
     ...['', ...tableLines(['left', ...sizes.map(() => 'right' as const)], head, rows), ''],
     "The table replays the calls of a cluster's API servers. Each figure compares the medians of three runs. The first phase directly",
-    'follows the creation of the objects on new members.',
+    'follows the creation of the objects on new members. A p99 counts only writes that succeeded, so read it with the failed calls.',
   ];
 }
 

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { HEADLINE_TABLES, SIZES } from '../../bench/runner/headline-rows.ts';
+import { HEADLINE_TABLES, RATIOS, SIZES } from '../../bench/runner/headline-rows.ts';
 import { withReadmeTable } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
 import { readSettings } from '../../bench/runner/settings.ts';
@@ -48,10 +48,22 @@ it("the README's table is the published one", () => {
   expect(readme).toBe(withReadmeTable(readme, results));
 });
 
-function medians(row: string, figure: string) {
+function runsOf(row: string, figure: string) {
   const { samples } = results.find((result) => result.row === row);
-  return [OURS, NEWEST_ETCD].map((system) => figureOf(samples[system].figures[figure]).median);
+  return [OURS, NEWEST_ETCD].map((system) => samples[system].figures[figure]);
 }
+
+function medians(row: string, figure: string) {
+  return runsOf(row, figure).map((values) => {
+    expect(values.length, `the runs of ${row}: ${figure}`).toBeGreaterThanOrEqual(3);
+    return figureOf(values).median;
+  });
+}
+
+it.each(SIZES)("the README's column of %s is from three runs, as its text says", (row) => {
+  const counts = RATIOS.flatMap(([, figure]) => runsOf(row, figure).map((runs) => runs?.length));
+  expect(new Set(counts.filter(Boolean))).toEqual(new Set([3]));
+});
 
 function ratio(row: string, figure = 'rate', digits = 1) {
   const [ours, theirs] = medians(row, figure);
