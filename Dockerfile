@@ -11,7 +11,7 @@
 #
 #   docker buildx build --platform linux/amd64,linux/arm64 -t REGISTRY/etcd-ts --push .
 
-FROM node:24-trixie AS build
+FROM node:26-trixie AS build
 WORKDIR /src
 COPY package.json package-lock.json ./
 # No scripts: the store's would compile, on arm64 with flags for x86-64, and no other one does anything for the image.

@@ -41,7 +41,6 @@ const COMMON = {
 const SHARED = {
   ...COMMON,
   isolate: false,
-  execArgv: ['--import', new URL('test/support/ts-loader.mjs', import.meta.url).href],
   experimental: { viteModuleRunner: false, nodeLoader: false },
 };
 

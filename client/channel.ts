@@ -9,7 +9,7 @@ import { CANCEL_MICROTASKS } from './limits.ts';
 
 /**
  * grpc-js sends a call that is canceled in its first microtasks, unless it is canceled again just
- * before its stream opens. A later reset would cross the answer, and Node.js 24 gives up a
+ * before its stream opens. A later reset would cross the answer, and Node.js gives up a
  * connection after a few hundred of those.
  */
 export function cancelCall(call: { cancel(): void }, repeats: number = CANCEL_MICROTASKS): void {

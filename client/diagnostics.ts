@@ -39,7 +39,7 @@ export interface ConnectionEvent {
  * callChannel.error.subscribe(() => failedCalls.inc());
  * ```
  */
-export const callChannel: TracingChannel<unknown, CallTrace> = tracingChannel('etcd-ts:call');
+export const callChannel: TracingChannel<CallTrace, CallTrace> = tracingChannel('etcd-ts:call');
 
 const connectionChannel: Channel = channel('etcd-ts:connection');
 

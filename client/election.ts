@@ -3,7 +3,6 @@
 
 import { utf8Text } from '../lib/base/bytes.ts';
 import { GrpcStatus } from '../lib/base/errors.ts';
-import { anySignal } from '../lib/process/any-signal.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type { RangeResponse, ResponseHeader } from '../lib/proto/gen/rpc.ts';
 import { BYTES, check, checkOptions, FUNCTION, SESSION, STRING } from './arguments.ts';
@@ -156,7 +155,7 @@ export class Election {
       .catch((error: unknown) => this.#explain(error));
     try {
       await this.campaign(value, waiting);
-      const signal = options.signal ? anySignal([this.lost, options.signal]) : this.lost;
+      const signal = options.signal ? AbortSignal.any([this.lost, options.signal]) : this.lost;
       signal.throwIfAborted();
       return await work({ signal, fencingToken: this.#leader?.createRevision ?? 0 });
     } finally {

@@ -10,8 +10,7 @@ export type EndpointTls = 'never' | 'optional' | 'always';
 
 /** Where a socket connects to: a path for a unix socket, host and port otherwise. */
 export type SocketPlace =
-  | { readonly path: string }
-  | { readonly host: string; readonly port: number };
+  { readonly path: string } | { readonly host: string; readonly port: number };
 
 export interface Endpoint {
   /** As the user wrote it. */

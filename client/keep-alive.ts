@@ -337,7 +337,7 @@ export function deadlineOf({ ttl, askedMs }: LeasePromise): number {
 
 /**
  * Lets the member end a stream. Node.js half-closes one that it cancels, so the member's trailers
- * would meet a closed stream, and Node.js 24 gives up a connection with over 33 of those a second.
+ * would meet a closed stream, and Node.js gives up a connection with over 33 of those a second.
  */
 function finish({ call, release }: OpenStream<KeepAliveCall>): void {
   const timer = setTimeout(release, KEEP_ALIVE_END_MS).unref();

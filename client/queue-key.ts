@@ -2,7 +2,6 @@
 // its lease. The oldest key is at the front, and every other contender waits for the deletion of
 // the key before its own. etcd: client/v3/concurrency/key.go, mutex.go.
 
-import { anySignal } from '../lib/process/any-signal.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type {
   RangeResponse,
@@ -42,7 +41,7 @@ export function timedWait(options: TimedWaitOptions): WaitOptions {
   setTimeout(() => late.abort(deadlineExceeded()), timeoutMs).unref();
   return {
     ...rest,
-    signal: rest.signal ? anySignal([rest.signal, late.signal]) : late.signal,
+    signal: rest.signal ? AbortSignal.any([rest.signal, late.signal]) : late.signal,
   };
 }
 

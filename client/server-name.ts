@@ -1,4 +1,4 @@
-// Keeps IP addresses out of TLS's server name indication. RFC 6066 forbids them there and Node 26
+// Keeps IP addresses out of TLS's server name indication. RFC 6066 forbids them there and Node.js
 // throws for one, but the transport always sends the host and has no option against it.
 import { isIP } from 'node:net';
 import type { ChannelCredentials } from '@grpc/grpc-js';

@@ -3,7 +3,6 @@
 
 import { setMaxListeners } from 'node:events';
 import { isEtcdError } from '../lib/base/errors.ts';
-import { anySignal } from '../lib/process/any-signal.ts';
 import { BYTES, CLIENT, check, checkOptions } from './arguments.ts';
 import type { EtcdClient } from './client.ts';
 import type { CallFailure } from './client-error.ts';
@@ -89,7 +88,7 @@ export class Session implements AsyncDisposable {
   until(options: { readonly signal?: AbortSignal }): { readonly signal: AbortSignal } {
     checkOptions(options, WAIT_OPTIONS);
     const { signal } = options;
-    return { signal: signal === undefined ? this.lost : anySignal([this.lost, signal]) };
+    return { signal: signal === undefined ? this.lost : AbortSignal.any([this.lost, signal]) };
   }
 
   /**

@@ -77,7 +77,7 @@ export function bundleCommonJs(
     platform: 'node',
     external: [...EXTERNAL, ...external],
     plugins: [PLAIN_EXPORTS, ...plugins],
-    transform: { target: 'node20' },
+    transform: { target: 'node26' },
     output: {
       dir: directory,
       format: 'cjs',
@@ -91,7 +91,7 @@ export function bundleCommonJs(
       charset: 'ascii',
       minify: minify && {
         mangle: { keepNames: true },
-        compress: { target: 'node20', keepNames: { function: true, class: true } },
+        compress: { target: 'node26', keepNames: { function: true, class: true } },
       },
     },
     logLevel: 'silent',

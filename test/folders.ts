@@ -19,7 +19,7 @@ const STATE: Folder = { first: ['sim'], steps: [...SIMS, 'robustness', 'cost', .
 const PROTOCOL: Folder = { steps: [...COMPAT, 'cost', 'memory', 'memory-lists', 'soak'] };
 const MEMBER: Folder = { steps: ['cluster', 'swap', 'crash', 'manual-short', ...COMPAT] };
 const INSTALLED: Folder = { steps: ['shipped', 'stories'] };
-const PACKAGED: Folder = { steps: ['package', 'installs', 'node24'] };
+const PACKAGED: Folder = { steps: ['package', 'installs'] };
 
 /** A changed file belongs to the longest path here that is the file or one of its folders. */
 export const FOLDERS: Readonly<Record<string, Folder>> = {
@@ -48,7 +48,7 @@ export const FOLDERS: Readonly<Record<string, Folder>> = {
   'server/console': { steps: ['console', 'on-call'] },
   'server/testing': { steps: ['testing', 'package'] },
   'server/embed': { steps: ['testing', 'package'] },
-  lib: { steps: ['robustness', 'crash', 'power', 'memory', 'transcripts', 'node24'] },
+  lib: { steps: ['robustness', 'crash', 'power', 'memory', 'transcripts'] },
   'lib/proto': PROTOCOL,
   'lib/bucket': { steps: ['buckets', 'memory-lists', 'shipped'] },
   'lib/age': { steps: ['buckets', 'memory-lists', 'shipped'] },

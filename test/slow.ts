@@ -10,7 +10,6 @@ import { changedFiles, headCommit } from './support/rotation.ts';
 
 type Command = readonly string[];
 
-const LOADER = new URL('support/ts-loader.mjs', import.meta.url).href;
 const BUILD: Command = ['node', 'scripts/build.mjs'];
 const BUILDS = {
   nothing: [],
@@ -38,7 +37,7 @@ if (Object.hasOwn(SUITES, name)) {
 }
 
 function commandsOf({ run, needs = 'programs' }: Suite): readonly Command[] {
-  const script = ['node', '--enable-source-maps', '--import', LOADER, `test/${run}`];
+  const script = ['node', '--enable-source-maps', `test/${run}`];
   return [...BUILDS[needs], [...(typeof run === 'string' ? script : run), ...args]];
 }
 

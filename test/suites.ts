@@ -73,11 +73,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   smoke: {
     about: 'the server on another Node.js, given as a path or a version',
     run: 'robustness/smoke.ts',
-    steps: [
-      { ...ALWAYS, name: 'node-newest', minutes: 5, args: 'latest' },
-      // The Node.js of the image.
-      { name: 'node24', parts: [1], minutes: 5, usualMinutes: 1, args: '24' },
-    ],
+    steps: [{ ...ALWAYS, name: 'node-newest', minutes: 5, args: 'latest' }],
   },
   package: {
     about: 'the npm package, installed in three ways outside the checkout',

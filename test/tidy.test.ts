@@ -180,7 +180,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@opentelemetry/exporter-trace-otlp-grpc': ['server/tracing'],
   '@opentelemetry/exporter-trace-otlp-proto': ['server/tracing'],
   '@opentelemetry/resources': ['server/tracing'],
-  '@opentelemetry/sdk-trace-base': ['server/tracing'],
+  '@opentelemetry/sdk-trace': ['server/tracing'],
   '@kubernetes/client-node': ['operator/kube', 'test'],
   'pprof-format': ['server/http'],
   croner: ['operator/controller'],

@@ -24,8 +24,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          # The oldest that we support, for `npm test`. The later steps of .ci/run use the image's.
-          node-version: 20
+          node-version: 26
           cache: npm
       - uses: mamba-org/setup-micromamba@v3
       - name: Let root use the runner's checkout
@@ -47,7 +46,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - uses: mamba-org/setup-micromamba@v3
       - run: npm ci
@@ -80,7 +79,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - uses: mamba-org/setup-micromamba@v3
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring libzstd-dev
@@ -105,7 +104,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run test:slow -- kind

@@ -47,7 +47,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: Compare the tag with the version
         run: |
@@ -59,7 +59,7 @@ jobs:
       - run: npm run check:figures
       - run: npm run release -- --repository "$GITHUB_REPOSITORY"
       - name: Run the image's programs
-        run: sudo --preserve-env env "PATH=$PATH" node --import ./test/support/ts-loader.mjs test/image/run.ts dist/release/*-image-*.tar
+        run: sudo --preserve-env env "PATH=$PATH" node test/image/run.ts dist/release/*-image-*.tar
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
@@ -80,7 +80,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - id: pages
         uses: actions/configure-pages@v5
@@ -121,7 +121,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
           package-manager-cache: false
       - uses: mamba-org/setup-micromamba@v3

@@ -44,7 +44,7 @@ export class ApiServer {
   async write(resource: Resource, number: number, dueMs: number, lease = 0n): Promise<void> {
     const { revisions } = resource;
     const key = resource.keyOf(number);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const connection = await this.link.connection();
       const modRevision = at(revisions, number);
       const value = resource.nextValue(number, dueMs);
@@ -82,7 +82,7 @@ export class ApiServer {
   /** Reads all objects in pages, at the revision of the first. */
   async list({ range, count }: Resource): Promise<void> {
     let [key, revision, listed] = [range.key, 0, 0];
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       const { kvs, more, header } = await this.#range({
         ...range,
         key,

@@ -40,7 +40,7 @@ export class StandInMembers {
       this.#sockets.set(socket, memberOf(String(Reflect.get(socket, 'servername'))));
       socket.once('close', () => this.#sockets.delete(socket));
     });
-    this.#server.on('stream', (stream, headers) => {
+    this.#server.on('stream', (stream: ServerHttp2Stream, headers) => {
       const parts: Buffer[] = [];
       stream.on('error', () => stream.destroy());
       stream.on('data', (part: Buffer) => parts.push(part));

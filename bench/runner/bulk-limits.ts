@@ -59,7 +59,7 @@ export function runMemoryLimit(binary: string, emit: Emit, seconds: number): Pro
         [...load, '--seconds', `${2 * seconds}`],
         async () => {
           let compactionCount = 0;
-          for (const endAt = performance.now() + 1000 * seconds; performance.now() < endAt; ) {
+          for (const endAt = performance.now() + 1000 * seconds; performance.now() < endAt;) {
             await sleep(COMPACTION_INTERVAL_MS);
             await hashKv(connection);
             await compact(connection, true);

@@ -75,7 +75,7 @@ export async function joinAsLearner(
   // The learner refuses connections until it has started, and holds them until it is ready.
   const poll = (): Promise<number> =>
     Promise.race([appliedIndexOf(endpoint).catch(() => 0), sleep(NUDGE_MS, 0)]);
-  for (let nudgedAt = performance.now(); (await poll()) < raftAppliedIndex; ) {
+  for (let nudgedAt = performance.now(); (await poll()) < raftAppliedIndex;) {
     if (performance.now() > deadline) throw new Error('the learner did not catch up');
     if (performance.now() - nudgedAt >= NUDGE_MS) {
       // etcd: 3.7.1 is never ready until an entry follows its snapshot (server.go setAppliedIndex).

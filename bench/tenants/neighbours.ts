@@ -83,7 +83,7 @@ async function probe(connection: Connection, durationMs: number): Promise<number
     { path: PUT, request: putOf('/quiet/key'), times: new LatencyHistogram() },
     { path: RANGE, request: listOf('quiet'), times: new LatencyHistogram() },
   ];
-  for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
     for (const { path, request, times } of kinds) {
       const startMs = performance.now();
       await call(connection, path, request);

@@ -11,8 +11,7 @@ export interface IPermissionResult {
 
 /** A permission on a range or on one key. */
 export type IPermissionRequest =
-  | IPermissionResult
-  | { permission: keyof typeof Permission; key: Buffer | string };
+  IPermissionResult | { permission: keyof typeof Permission; key: Buffer | string };
 
 /** `await client.role('reader').create()`. Other methods throw EtcdRoleNotFoundError until then. */
 export class Role {

@@ -155,7 +155,7 @@ export class DoubleBarrier {
     });
     const count = responses[1]?.responseRange?.count ?? 0;
     const revision = header?.revision ?? 0;
-    for (let isEntered = true; isEntered; ) {
+    for (let isEntered = true; isEntered;) {
       try {
         return await this.#countEntries(count, revision, options);
       } catch (error) {

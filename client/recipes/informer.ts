@@ -4,7 +4,6 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { maybeUtf8Text } from '../../lib/base/bytes.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { EventType, type KeyValue } from '../../lib/proto/gen/kv.ts';
 import {
   BYTES,
@@ -79,7 +78,7 @@ export class Informer<Value> implements AsyncDisposable {
     this.#prefix = prefix;
     this.#options = options;
     this.#map = new IndexedMap(options.indexes ?? {});
-    this.#signal = anySignal([this.#closing.signal, client.closed]);
+    this.#signal = AbortSignal.any([this.#closing.signal, client.closed]);
   }
 
   /**

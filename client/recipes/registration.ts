@@ -2,7 +2,6 @@
 // with a new one if that is lost. Other processes find such keys with an Informer.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { BYTES, CLIENT, check, checkOptions, FUNCTION } from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
 import { RETRY_WAIT_MAX_MS } from '../limits.ts';
@@ -51,7 +50,7 @@ export async function register(
   checkOptions(options, { ...SESSION_OPTIONS, onError: FUNCTION });
   const { signal: starting, timeoutMs, onError, ...lease } = options;
   const closing = new AbortController();
-  const signal = anySignal([closing.signal, client.closed]);
+  const signal = AbortSignal.any([closing.signal, client.closed]);
   const open = async (): Promise<Session> => {
     const opened = await Session.open(client, { ...lease, signal });
     await client.kv.put(key, value, { lease: opened.leaseId }).catch((error: unknown) => {

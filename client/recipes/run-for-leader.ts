@@ -2,7 +2,6 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { GrpcStatus } from '../../lib/base/errors.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { CLIENT, check, checkOptions, FUNCTION, SIGNAL, STRING, TTL } from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
 import { toCallFailure } from '../client-error.ts';
@@ -50,7 +49,7 @@ export async function runForLeader(
   check('work', work, FUNCTION);
   checkOptions(options, { ttlSeconds: TTL, signal: SIGNAL, onError: FUNCTION });
   const { ttlSeconds = SESSION_TTL_SECONDS } = options;
-  const signal = options.signal ? anySignal([client.closed, options.signal]) : client.closed;
+  const signal = options.signal ? AbortSignal.any([client.closed, options.signal]) : client.closed;
   let hasFinished = false;
   const term = async (leading: Leading): Promise<void> => {
     try {

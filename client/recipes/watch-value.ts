@@ -41,7 +41,7 @@ export async function* watchValue<Value>(
       return [];
     }
   };
-  for (let seen: string | undefined; ; ) {
+  for (let seen: string | undefined; ;) {
     const { kvs, header } = await client.kv.get(key, waiting);
     const stamp = stampOf(kvs[0]);
     if (stamp !== seen) yield* decoded(kvs[0]?.value);

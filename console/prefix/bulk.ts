@@ -58,7 +58,7 @@ export async function readKeys(
   const pairs: Pair[] = [];
   let bytes = 0;
   for (let { begin, end } of intervals) {
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       checkTransferSize(count, bytes);
       const { kvs = [], more = false } = await readRange(
         { begin, end },

@@ -4,15 +4,7 @@ import { asBuffer } from '../../client/printable.ts';
 import { escapeControls } from '../../lib/base/safe-text.ts';
 
 export type Json =
-  | string
-  | number
-  | bigint
-  | boolean
-  | null
-  | undefined
-  | Uint8Array
-  | readonly Json[]
-  | JsonObject;
+  string | number | bigint | boolean | null | undefined | Uint8Array | readonly Json[] | JsonObject;
 
 /** Members in the order in which they are written; those that are undefined are left out. */
 export interface JsonObject {

@@ -92,7 +92,7 @@ export class KeysApi {
 
   /** Yields changes indefinitely, starting at `fromIndex` (0 means now). */
   async *watch(key: string, isRecursive: boolean, fromIndex: number): AsyncGenerator<KeyEvent> {
-    for (let waitIndex = fromIndex; ; ) {
+    for (let waitIndex = fromIndex; ;) {
       const query = { wait: 'true', waitIndex: `${waitIndex}`, recursive: `${isRecursive}` };
       const answer = await this.#client.do({
         method: 'GET',

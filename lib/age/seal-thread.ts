@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { noteBuffers } from '../process/garbage.ts';
 import { clearTimeout, setTimeout } from '../process/real-timers.ts';
 import { THREAD_IDLE_MS, THREAD_YOUNG_MEBIBYTES } from './limits.ts';
-import { type Batch, seal } from './payload.ts';
+import type { Batch } from './payload.ts';
 
 const EXTENSION = extname(import.meta.url);
 
@@ -15,8 +15,6 @@ export class SealThread {
 
   /** Rejects if the thread fails. The next call starts another. */
   async seal(batch: Batch): Promise<Uint8Array> {
-    // Threads do not inherit the loader with which Node 20 runs the sources.
-    if (EXTENSION === '.ts' && !('typescript' in process.features)) return seal(batch);
     clearTimeout(this.#idle);
     this.#worker ??= this.#start();
     this.#worker.ref();
@@ -48,7 +46,7 @@ export class SealThread {
       worker.unref();
       this.#idle = setTimeout(() => this.stop(), THREAD_IDLE_MS).unref();
     });
-    return worker.on('error', (error) => {
+    return worker.on('error', (error: Error) => {
       if (worker === this.#worker) this.stop(error);
     });
   }

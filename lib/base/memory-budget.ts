@@ -189,7 +189,7 @@ export function fitShares(budget: MemoryBudget, load: MemoryLoad): LogShares {
  * share of requests is left out, since only a flood of uploads fills it.
  */
 export function neededLimitBytes(budget: MemoryBudget, load: MemoryLoad): number {
-  for (let tried = budget; ; ) {
+  for (let tried = budget; ;) {
     const fitted = { ...tried, ...fitShares(tried, load) };
     if (spareBytes(fitted, load) + tried.requestBytes >= 0) return tried.limitBytes;
     tried = memoryBudgetOf(LIMIT_STEP_BYTES * Math.floor(tried.limitBytes / LIMIT_STEP_BYTES + 1));

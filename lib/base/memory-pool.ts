@@ -278,7 +278,7 @@ export class MemoryPool {
   #admitRound(): boolean {
     const clients = [...this.#waiting.keys()];
     let hasAdmitted = false;
-    for (let first = 0; first < clients.length && !this.isOverdrawn; ) {
+    for (let first = 0; first < clients.length && !this.isOverdrawn;) {
       const client = (this.#isNewestNext ? clients.pop() : clients[first++]) as Client;
       const queue = this.#waiting.get(client);
       const next = queue && this.#grantNext(queue);

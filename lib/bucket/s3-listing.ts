@@ -53,7 +53,7 @@ async function* keysOf(
   wanted: string,
 ): AsyncGenerator<StoredFile> {
   const seen = new Set<string>();
-  for (let start = {}; ; ) {
+  for (let start = {}; ;) {
     const page = await source.fetch({ Prefix: asked, ...start });
     const { Contents = [], NextContinuationToken: token = '', IsTruncated = token !== '' } = page;
     let lastKey = '';

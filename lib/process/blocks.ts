@@ -14,7 +14,7 @@ export async function* blocksOf(
   const bytes = Buffer.allocUnsafeSlow(blockBytes);
   let filled = 0;
   for await (const piece of pieces) {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       if (filled === blockBytes) {
         yield { bytes, isLast: false };
         filled = 0;

@@ -23,7 +23,6 @@ export interface CLibrary {
     addressLength: number,
   ): number;
   setsockopt(fd: number, level: number, name: number, value: Uint8Array, length: number): number;
-  bind(fd: number, address: Uint8Array, addressLength: number): number;
   getsockname(fd: number, address: Uint8Array, addressLength: Uint32Array): number;
   getpeername(fd: number, address: Uint8Array, addressLength: Uint32Array): number;
   shutdown(fd: number, how: number): number;
@@ -87,7 +86,6 @@ function loadLibrary(): CLibrary {
     socket: own.func('int socket(int, int, int)'),
     sendto: own.func('long sendto(int, const uint8_t *, size_t, int, const uint8_t *, uint32_t)'),
     setsockopt: own.func('int setsockopt(int, int, int, const uint8_t *, uint32_t)'),
-    bind: own.func('int bind(int, const uint8_t *, uint32_t)'),
     getsockname: own.func('int getsockname(int, uint8_t *, uint32_t *)'),
     getpeername: own.func('int getpeername(int, uint8_t *, uint32_t *)'),
     shutdown: own.func('int shutdown(int, int)'),

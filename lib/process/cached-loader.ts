@@ -1,5 +1,6 @@
-// Loads the files of a CommonJS bundle with V8's code cache, which Node 20 does not do by itself. A
-// cache lies beside its file, so whoever can change it can change the code anyway.
+// Loads the files of a CommonJS bundle with V8's code cache. Unlike Node's compile cache, this one
+// can be made ahead of time with every function compiled, and the same in each build.
+// A cache lies beside its file, so whoever can change it can change the code anyway.
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';

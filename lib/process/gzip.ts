@@ -1,5 +1,5 @@
-// Compresses backups and archives with gzip, which every Node.js and every system can read. The
-// work runs on the thread pool.
+// Compresses backups and archives with gzip, which every system can read. The work runs
+// on the thread pool.
 
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip, createGzip } from 'node:zlib';
@@ -39,7 +39,7 @@ export async function* gunzipped(
     yield* { [Symbol.asyncIterator]: () => source };
   };
   try {
-    for (let sizeBytes = 0; sizeBytes < MAGIC.length; ) {
+    for (let sizeBytes = 0; sizeBytes < MAGIC.length;) {
       const next = await source.next();
       if (next.done === true) break;
       sizeBytes += next.value.length;

@@ -57,9 +57,6 @@ export const GZIP_CHUNK_BYTES: number = 256 * 1024;
 /** 24.8 days. Node.js runs a timer with a longer delay after one millisecond. */
 export const TIMER_MS_MAX: number = 2 ** 31 - 1;
 
-/** Fewer dead references in one signal are not worth a search. */
-export const SIGNAL_REFERENCES_MIN = 256;
-
 /** What one call reads of a directory, as in glibc: at most 1,365 entries. */
 export const DIRECTORY_READ_BYTES = 32_768;
 /** Entries that a reader gets in one turn where a directory is read as a whole. */
@@ -76,3 +73,6 @@ export const CHAIN_LENGTH_MAX = 16;
 
 /** etcd's metrics take about 100 KiB, so a page above this is not from etcd. */
 export const PAGE_BYTES_MAX = 8_388_608;
+
+/** The oldest Node.js that the programs run on, and that of the image. */
+export const NODE_MAJOR = 26;

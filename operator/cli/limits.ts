@@ -15,5 +15,5 @@ export const LOST_FLUSH_MS_MAX = 1_000;
  */
 export const MAPPED_BYTES_MIN = 32_768;
 
-/** A small buffer that a connection keeps holds its whole pool, which has 64 KiB on Node.js 24. */
+/** A small buffer that a connection keeps holds its whole pool, which has 64 KiB. */
 export const BUFFER_POOL_BYTES = 1_024;

@@ -1,6 +1,5 @@
 // Runs one round for a cluster's backups: observe, plan, then each object's actions, status and
 // events. A failure for one object does not block the others.
-import { anySignal } from '../../lib/process/any-signal.ts';
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import { type EventText, warning } from '../model/action.ts';
 import type { BackupAct, BackupStep, ObservedBackups } from '../model/backups.ts';
@@ -66,7 +65,8 @@ async function take(
   step: BackupStep,
   { ending }: RoundSignals,
 ): Promise<void> {
-  const signal = (): AbortSignal => anySignal([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = (): AbortSignal =>
+    AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   try {
     for (const act of step.acts) await backups.perform(namespace, act, signal());
   } catch (cause) {

@@ -1,7 +1,6 @@
 // The deadlines of a round's observations. They do not count the operator's own delays, or
 // an operator that is short of processor time would find healthy members silent.
 import { afterAttending } from '../../lib/base/attending.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import type { ControllerClock } from './ports.ts';
 
 /** Returns a signal that aborts after the delay, or when the controller stops. */
@@ -14,15 +13,13 @@ export async function withDeadlines<T>(
   ask: (within: Within) => Promise<T>,
 ): Promise<T> {
   const deadlines = new Map<AbortController, () => void>();
-  // Node.js 20 warns of more than ten listeners on one signal, and all rounds share `stopping`.
-  const stopped = anySignal([stopping]);
   const stop = (): void => {
-    for (const deadline of deadlines.keys()) deadline.abort(stopped.reason);
+    for (const deadline of deadlines.keys()) deadline.abort(stopping.reason);
   };
-  stopped.addEventListener('abort', stop);
+  stopping.addEventListener('abort', stop);
   try {
     return await ask((delayMs) => {
-      if (stopped.aborted) return stopped;
+      if (stopping.aborted) return stopping;
       const deadline = new AbortController();
       const expire = (): void =>
         deadline.abort(new DOMException('no answer in time', 'TimeoutError'));
@@ -30,7 +27,7 @@ export async function withDeadlines<T>(
       return deadline.signal;
     });
   } finally {
-    stopped.removeEventListener('abort', stop);
+    stopping.removeEventListener('abort', stop);
     for (const cancel of deadlines.values()) cancel();
   }
 }

@@ -3,7 +3,6 @@
 // plan.
 
 import { messageOf } from '../../lib/base/message-of.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type Action, type EventText, type MemberAction, warning } from '../model/action.ts';
 import type { MemberEndpoint } from '../model/observed.ts';
@@ -92,7 +91,7 @@ async function perform(
   action: Action,
 ): Promise<string | undefined> {
   if (action.kind === 'recordEvent') return undefined;
-  const signal = anySignal([signals.ending, ports.clock.deadline(deadlineOf(action))]);
+  const signal = AbortSignal.any([signals.ending, ports.clock.deadline(deadlineOf(action))]);
   if (isMemberAction(action)) {
     return await signals.awaitMembers(ports.member.perform(endpoints, action, signal));
   }

@@ -1,6 +1,5 @@
 // Queries the first member of a restored cluster for its progress, and then for its key hash, until
 // the cluster has started.
-import { anySignal } from '../../lib/process/any-signal.ts';
 import type { MemberEndpoint, ObservedObjects } from '../model/observed.ts';
 import { restoredBy } from '../reconcile/backups/report.ts';
 import type { RoundPorts } from './execution.ts';
@@ -20,11 +19,11 @@ export async function observeRestored(
   const asked = isBorn ? fetcherOf(objects) : first;
   if (restoring === undefined || asked === undefined) return {};
   if (restored === undefined) {
-    const soon = anySignal([stopping, clock.deadline(STATUS_DEADLINE_MS)]);
+    const soon = AbortSignal.any([stopping, clock.deadline(STATUS_DEADLINE_MS)]);
     const progress = await member.restoreProgress(asked, soon).catch(() => undefined);
     return progress === undefined ? {} : { restoring: { ...restoring, progress } };
   }
-  const signal = anySignal([stopping, clock.deadline(RESTORED_HASH_DEADLINE_MS)]);
+  const signal = AbortSignal.any([stopping, clock.deadline(RESTORED_HASH_DEADLINE_MS)]);
   const hash = await member.hashKv(asked, restored.revision, signal).catch((error: unknown) => {
     const isCompacted = error instanceof Error && Reflect.get(error, 'code') === 'compacted';
     // If the member does not respond yet, the next round retries.

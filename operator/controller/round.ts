@@ -2,7 +2,6 @@
 // The status is written even if an action failed.
 
 import { messageOf } from '../../lib/base/message-of.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase } from '../api/etcd-member.ts';
 import { clientUrl } from '../api/names.ts';
@@ -122,7 +121,7 @@ async function reportUnread(
 ): Promise<void> {
   const message = messageOf(cause);
   kube.recordEvent(cluster, warning('ReadFailed', message));
-  const signal = anySignal([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   const status = unobservedStatus(cluster, message, clock.nowMs());
   // The round fails anyway, with the first error.
   await kube.writeStatus(cluster, status, signal).catch(() => undefined);
@@ -297,6 +296,6 @@ async function writeStatus(
   const isReleased = result.actions.some((action) => action.kind === 'removeFinalizer');
   // Removing the finalizer may have deleted the object.
   if (isReleased) return;
-  const signal = anySignal([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   await kube.writeStatus(cluster, result.status, signal);
 }

@@ -3,7 +3,6 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
@@ -115,7 +114,7 @@ async function checkUser(ports: UserRoundPorts, work: Work): Promise<number> {
   const { user, cluster } = known;
   assert(cluster !== undefined, 'a user without a cluster has been judged');
   const within = (limitMs: number): AbortSignal =>
-    anySignal([signals.stopping, clock.deadline(limitMs)]);
+    AbortSignal.any([signals.stopping, clock.deadline(limitMs)]);
   const seen = {
     ...known,
     ...(await users.secretsOf(user, cluster, within(KUBE_READ_DEADLINE_MS))),
@@ -162,7 +161,7 @@ function stateOf(seen: KnownUser & UserSecrets, nowMs: number): string {
 async function perform(ports: UserRoundPorts, work: Work, act: UserAct): Promise<void> {
   const limitMs =
     act.kind === 'changeAuth' ? MEMBERSHIP_CHANGE_DEADLINE_MS : KUBE_ACTION_DEADLINE_MS;
-  const signal = anySignal([work.signals.ending, ports.clock.deadline(limitMs)]);
+  const signal = AbortSignal.any([work.signals.ending, ports.clock.deadline(limitMs)]);
   if (act.kind === 'changeAuth')
     await work.signals.awaitMembers(ports.member.perform(work.endpoints, act, signal));
   else await ports.users.perform(work.known.user, act, signal);
@@ -175,7 +174,7 @@ async function writeStatus(
 ): Promise<boolean> {
   const isGone = acts.some(({ kind }) => kind === 'removeUserFinalizer');
   if (isGone || canonicalJson(status) === canonicalJson(user.status ?? {})) return false;
-  const signal = anySignal([signals.ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
+  const signal = AbortSignal.any([signals.ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   await users.writeStatus({ ...user, status }, signal);
   const [was, is] = [user.status, status].map((of) => findCondition(of?.conditions, 'Ready'));
   if (acts.length === 0 && is !== undefined && is.status !== 'True' && is.reason !== was?.reason) {

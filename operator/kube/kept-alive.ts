@@ -16,7 +16,7 @@ export function keptAlive(server: URL): Agent | HttpAgent {
   return server.protocol === 'http:' ? new HttpAgent(options) : new VerifyingAgent(options);
 }
 
-/** Node.js 24 reuses no connection whose request has its own checkServerIdentity. */
+/** Node.js reuses no connection whose request has its own checkServerIdentity. */
 class VerifyingAgent extends Agent {
   override createConnection(options: RequestOptions): Duplex | null | undefined {
     return super.createConnection({ ...options, ...verifying(options) });

@@ -2,7 +2,6 @@
 // has thousands of constantly changing Nodes, and the operator may lack permission to read them. In
 // that case it relies on the Pods alone. While a voter is down, or a roll meets a tainted node, it
 // also lists one page of Nodes, which shows whether one is free, and node-room.ts examines a few.
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { findCondition } from '../api/conditions.ts';
 import type { PassedOn, Pod } from '../api/kube-objects.ts';
 import type { ObservedNode, ObservedObjects } from '../model/observed.ts';
@@ -49,7 +48,7 @@ export class NodeReader {
     { cluster, members, pods }: Pick<ObservedObjects, 'cluster' | 'members' | 'pods'>,
     signal: AbortSignal,
   ): Promise<Nodes> {
-    const within = anySignal([signal, AbortSignal.timeout(NODE_DEADLINE_MS)]);
+    const within = AbortSignal.any([signal, AbortSignal.timeout(NODE_DEADLINE_MS)]);
     const isConverged =
       cluster.status?.observedGeneration === cluster.metadata.generation &&
       findCondition(cluster.status?.conditions, 'Progressing')?.reason === 'Converged' &&

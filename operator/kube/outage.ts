@@ -1,5 +1,4 @@
 // Coordinates the backoff of clients of one server: the first to reconnect wakes the others.
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { pause } from './pause.ts';
 
 export class Outage {
@@ -11,7 +10,7 @@ export class Outage {
 
   /** Resolves after `waitMs`, when the outage ends, or when `signal` is aborted. */
   async wait(waitMs: number, signal: AbortSignal): Promise<void> {
-    await pause(waitMs, anySignal([signal, this.#end.signal]));
+    await pause(waitMs, AbortSignal.any([signal, this.#end.signal]));
   }
 
   /** Wakes all waiters. Call it only once per reconnection, or the backoff has no effect. */

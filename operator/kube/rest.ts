@@ -6,7 +6,6 @@ import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { createInterface } from 'node:readline';
 import { afterAttending } from '../../lib/base/attending.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { SYSTEM_TIMERS } from '../../lib/process/system-timers.ts';
 import type { Connection } from './connection.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
@@ -44,7 +43,8 @@ export class Rest {
     const deadline = late.signal;
     // Own delays do not count: a Secret that is not read leaves the members out of reach.
     const cancel = afterAttending(SYSTEM_TIMERS, timeoutMs, () => late.abort());
-    const signal = request.signal === undefined ? deadline : anySignal([request.signal, deadline]);
+    const signal =
+      request.signal === undefined ? deadline : AbortSignal.any([request.signal, deadline]);
     try {
       const answer = await this.#send(request, signal, signedIn);
       const body = await readBody(answer);
@@ -72,7 +72,7 @@ export class Rest {
   ): AsyncGenerator<string, void, undefined> {
     const signedIn = await this.#signIn(signal);
     const deadline = AbortSignal.timeout(request.timeoutMs ?? REQUEST_TIMEOUT_MS);
-    const either = anySignal([signal, deadline]);
+    const either = AbortSignal.any([signal, deadline]);
     const answer = await this.#send(request, either, signedIn);
     try {
       const status = answer.statusCode ?? 0;

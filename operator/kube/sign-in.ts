@@ -8,7 +8,6 @@ import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { maybeYamlBoolean } from '../../lib/base/yaml-boolean.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { parseYaml } from '../../lib/yaml/yaml.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
@@ -112,7 +111,7 @@ export class SignIn {
     const child = spawn(command, args, {
       env: { ...process.env, ...options.env },
       stdio: [options.interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
-      signal: anySignal([this.#closed.signal, ...limits]),
+      signal: AbortSignal.any([this.#closed.signal, ...limits]),
     });
     try {
       const [output, [code, signal]] = await Promise.all([text(child.stdout), once(child, 'exit')]);

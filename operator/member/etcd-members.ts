@@ -11,7 +11,6 @@ import type { EtcdClient } from '../../client/client.ts';
 import { memberAddress } from '../../client/member-address.ts';
 import type { CallOptions } from '../../client/method.ts';
 import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import type { MemberAct } from '../model/action.ts';
 import type { Account, MarkedUsers, ObservedAuth, SeenAccount } from '../model/auth.ts';
 import type { LoadedCertificates } from '../model/loaded.ts';
@@ -314,7 +313,7 @@ export class EtcdMembers {
     change: Asked,
     signal: AbortSignal,
   ): Promise<ReachedMember> {
-    const searching = anySignal([signal, AbortSignal.timeout(LEADER_SEARCH_MS)]);
+    const searching = AbortSignal.any([signal, AbortSignal.timeout(LEADER_SEARCH_MS)]);
     const asked = endpoints.map(async (endpoint) => {
       const answer = await this.status(endpoint, signal);
       const why = whyNot(change, answer);

@@ -3,7 +3,6 @@
 import type { EtcdClient } from '../../client/client.ts';
 import { notConnected } from '../../client/connection-pool.ts';
 import { afterAttending } from '../../lib/base/attending.ts';
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { SYSTEM_TIMERS } from '../../lib/process/system-timers.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
 
@@ -14,7 +13,7 @@ export async function connected(client: EtcdClient, signal?: AbortSignal): Promi
   const late = new AbortController();
   const cancel = afterAttending(SYSTEM_TIMERS, DIAL_TIMEOUT_MS, () => late.abort());
   try {
-    const either = signal === undefined ? late.signal : anySignal([signal, late.signal]);
+    const either = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
     await pool.pick({ deadlineMs: Infinity, dialTimeoutMs: Infinity, signal: either });
     return client;
   } catch {

@@ -1,7 +1,6 @@
 // Verifies a learner during a takeover. Unlike compare-data.ts, it passes only on proof: whatever
 // cannot be established is a failure.
 
-import { anySignal } from '../../lib/process/any-signal.ts';
 import { PORTS } from '../api/names.ts';
 import type { MaintenanceWork } from '../model/maintenance.ts';
 import { VERIFY_QUESTION_MS } from './limits.ts';
@@ -22,7 +21,7 @@ export async function verifyLearner(
   signal: AbortSignal,
 ): Promise<string> {
   const { url } = learner;
-  const soon = anySignal([signal, AbortSignal.timeout(VERIFY_QUESTION_MS)]);
+  const soon = AbortSignal.any([signal, AbortSignal.timeout(VERIFY_QUESTION_MS)]);
   const absent = notConnected(await readMetrics(url, soon), peers);
   if (absent.length > 0) {
     throw new VerificationError(
@@ -38,7 +37,7 @@ export async function compareHashes(
   both: readonly [learner: ReachedMember, source: ReachedMember],
   signal: AbortSignal,
 ): Promise<string> {
-  const soon = anySignal([signal, AbortSignal.timeout(VERIFY_QUESTION_MS)]);
+  const soon = AbortSignal.any([signal, AbortSignal.timeout(VERIFY_QUESTION_MS)]);
   const seen = await Promise.all(
     both.map(({ client }) => client.maintenance.status({ signal: soon })),
   );

@@ -122,8 +122,7 @@ export interface SilentReport {
 }
 
 export type StatusResult =
-  | MemberAnswer
-  | ({ readonly kind: 'failed'; readonly message: string } & SilentReport);
+  MemberAnswer | ({ readonly kind: 'failed'; readonly message: string } & SilentReport);
 
 export interface Alarm {
   readonly memberId: string;

@@ -59,8 +59,7 @@ export interface UserSecret {
 
 /** The Secret of spec.passwordSecret. */
 export type GivenPassword =
-  | Unread
-  | { readonly kind: 'present'; readonly problem?: string; readonly isCopied: boolean };
+  Unread | { readonly kind: 'present'; readonly problem?: string; readonly isCopied: boolean };
 
 /** Where the next certificate of a user comes from. */
 export type UserIssuer =

@@ -33,7 +33,7 @@ export interface LayerOptions {
 const PORTABLE_ADDON = `${APP_ROOT}/node_modules/${ADDON_PACKAGE}/portable/${PRODUCT}`;
 
 /**
- * The libraries that Node and the store's addon link against, and the CA certificates. Node.js 26
+ * The libraries that Node and the store's addon link against, and the CA certificates. Node.js
  * needs libatomic.
  */
 const PACKAGES = [

@@ -38,7 +38,7 @@ const WITHOUT_UNUSED_GRPC: Plugin = {
 const KUBERNETES_CHECK = `try {
   require.resolve('@kubernetes/client-node');
 } catch {
-  console.error('the kubectl plugin needs another package: npm install @kubernetes/client-node@1');
+  console.error('the kubectl plugin needs another package: npm install @kubernetes/client-node@2');
   process.exit(1);
 }
 `;

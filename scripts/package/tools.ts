@@ -1,17 +1,18 @@
 // Installs the packaging tools in a separate project, because several need the JavaScript API of
-// TypeScript 5, which our compiler lacks.
+// TypeScript 6, which our compiler lacks.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const VERSIONS = {
-  '@arethetypeswrong/cli': '0.18.5',
+  '@arethetypeswrong/cli': '0.18.6',
   jest: '30.5.2',
   publint: '0.3.25',
+  // rollup-plugin-dts does not accept version 5.
   rollup: '4.71.1',
   'rollup-plugin-dts': '6.5.1',
   typedoc: '0.28.20',
-  typescript: '5.9.3',
+  typescript: '6.0.3',
 };
 
 /** npm runs scripts in the root of the repository. */

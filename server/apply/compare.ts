@@ -70,7 +70,7 @@ export function readsRecords(target: number): boolean {
 
 function holdsForRows(store: MvccStore, compare: Compare, rows: RevisionColumns): boolean {
   if (readsRecords(compare.target)) {
-    for (let next = 0; next < rows.count; ) {
+    for (let next = 0; next < rows.count;) {
       const kvs: Uint8Array[] = [];
       next = store.loadSome(rows, next, rows.count, kvs);
       if (!kvs.every((kv) => accepts(compare.result, orderOfStored(compare, kv)))) return false;

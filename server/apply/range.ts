@@ -164,7 +164,7 @@ function loadChunk(
   count: number,
   kvs: Uint8Array[],
 ): void {
-  for (let sizeBytes = 0; kvs.length < count && sizeBytes < CHUNK_BYTES_MAX; ) {
+  for (let sizeBytes = 0; kvs.length < count && sizeBytes < CHUNK_BYTES_MAX;) {
     const from = kvs.length;
     store.loadSome(columns, from, Math.min(count, from + READ_SLICE_VALUES), kvs);
     for (let i = from; i < kvs.length; i++) sizeBytes += (kvs[i] as Uint8Array).length;

@@ -65,7 +65,7 @@ export function* loadBatches(
   count: number,
   form: RowForm,
 ): RowBatches {
-  for (let from = 0; from < count; ) {
+  for (let from = 0; from < count;) {
     const to = batchEnd(store, columns, from, Math.min(count, from + STREAMED_BATCH_ROWS));
     const batch = loadBatch(store, columns, from, to, form);
     from += batch.length;

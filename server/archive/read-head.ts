@@ -20,7 +20,7 @@ export interface Heads {
 
 /** Throws ArchiveFormatError. */
 export async function readHead(bucket: Bucket, cluster: string): Promise<Heads> {
-  for (let failed: string | undefined; ; ) {
+  for (let failed: string | undefined; ;) {
     const heads = await newestHeads(bucket, cluster);
     const newest = heads.at(-1);
     if (newest === undefined) return { heads, head: undefined };

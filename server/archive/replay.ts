@@ -95,7 +95,7 @@ export class Replay {
   /** A checksum of the changes after one revision up to another. Neither may be compacted. */
   changesCrc(afterRevision: number, lastRevision: number): number {
     let crc = 0;
-    for (let [main, sub] = [afterRevision + 1, 0]; ; ) {
+    for (let [main, sub] = [afterRevision + 1, 0]; ;) {
       const records = this.#backend.scanRevisions(main, sub, lastRevision, REPLAY_STEP_RECORDS);
       const last = records.at(-1);
       if (last === undefined) return crc;

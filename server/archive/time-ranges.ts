@@ -26,7 +26,7 @@ export async function findStretches(
   head: Head | undefined,
 ): Promise<Stretch[]> {
   const stretches: Stretch[] = [];
-  for (let rest = bases; rest[0] !== undefined; ) {
+  for (let rest = bases; rest[0] !== undefined;) {
     const [first] = rest;
     const run = runFrom(first, head);
     const own = rest.filter(

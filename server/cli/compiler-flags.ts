@@ -4,8 +4,8 @@
 
 import { setFlagsFromString } from 'node:v8';
 
-/** The flags for V8 13. Names change between versions, and V8 prints an error for unknown ones. */
-const FLAGS_OF_V8_13: readonly string[] = [
+/** The flags for V8 14. Names change between versions, and V8 prints an error for unknown ones. */
+const FLAGS_OF_V8_14: readonly string[] = [
   '--invocation-count-for-feedback-allocation=1',
   '--no-baseline-batch-compilation',
   '--invocation-count-for-maglev=30',
@@ -13,6 +13,6 @@ const FLAGS_OF_V8_13: readonly string[] = [
 ];
 
 export function setCompilerFlags(): void {
-  if (!process.versions.v8.startsWith('13.')) return;
-  for (const flag of FLAGS_OF_V8_13) setFlagsFromString(flag);
+  if (!process.versions.v8.startsWith('14.')) return;
+  for (const flag of FLAGS_OF_V8_14) setFlagsFromString(flag);
 }

@@ -18,9 +18,6 @@ export const HEAP_POLL_MS = 500;
  */
 export const HELPER_PRIORITY = 5;
 
-/** The threads that Node starts before any other: one for V8's timers and four for its tasks. */
-export const V8_THREAD_COUNT = 5;
-
 /** Terms of a failpoint are a line. */
 export const FAILPOINT_TERMS_BYTES_MAX = 4096;
 

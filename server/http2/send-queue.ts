@@ -53,7 +53,7 @@ export class SendQueue implements Holder {
   /** Moves bytes into the output: short parts by copying, long ones as they are. */
   moveTo(output: OutputBuffer, sizeBytes: number): void {
     const { parts } = this;
-    for (let rest = sizeBytes; rest > 0; ) {
+    for (let rest = sizeBytes; rest > 0;) {
       const bytes = parts[this.#index] as Uint8Array;
       const from = this.#offset;
       const count = Math.min(bytes.length - from, rest);

@@ -28,7 +28,7 @@ import {
 import { HTTP1_HEADERS_TIMEOUT_MS, HTTP1_IDLE_MS, HTTP1_POLL_INTERVAL_MS } from './limits.ts';
 import { printAddress } from './listen-url.ts';
 import { titleCase } from './response-head.ts';
-import { takeUpgrades } from './upgrade.ts';
+import { isGatewayHandshake, takeUpgrades } from './upgrade.ts';
 
 /** The server to emit 'connection' on. */
 export function createHttp1Server(context: ConnectionContext, handler: HttpHandler): Server {
@@ -40,6 +40,7 @@ export function createHttp1Server(context: ConnectionContext, handler: HttpHandl
       requestTimeout: 0,
       keepAliveTimeout: 0,
       connectionsCheckingInterval: HTTP1_POLL_INTERVAL_MS,
+      shouldUpgradeCallback: isGatewayHandshake,
     },
     (request, response) => new Http1Exchange(context, handler, request, response).start(),
   );

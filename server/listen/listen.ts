@@ -1,10 +1,14 @@
 // Opens and closes the listeners of one role (client, peer, metrics): a net or tls server per URL,
 // their connections, the timer for deadlines and keepalive, and graceful shutdown.
 
-import { lookup } from 'node:dns/promises';
 import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
-import { createServer, type Server, type Socket } from 'node:net';
+import {
+  createServer,
+  type Server,
+  type Socket,
+  type ListenOptions as SocketPlace,
+} from 'node:net';
 import { ClientMemory } from '../../lib/base/client-memory.ts';
 import { noteAccepted } from '../../lib/process/accepted-connections.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../lib/process/real-timers.ts';
@@ -149,7 +153,7 @@ class ListenerGroup implements Listeners {
     server.prependListener('connection', (socket) => this.#context.idle.accepted(socket));
     server.on('connection', noteAccepted);
     server.on('connection', (socket) => this.#options.onAccepted?.(socket));
-    await bind(server, target, this.#options.tcpPlace);
+    await bind(server, target, this.#options.reusePort === true);
     if (this.#calls !== undefined) limitUnsentBytes(server, KERNEL_UNSENT_BYTES);
     this.#servers.push(server);
     server.on('error', (error) => {
@@ -314,51 +318,26 @@ class ListenerGroup implements Listeners {
   }
 }
 
-type PlaceOf = NonNullable<ListenOptions['tcpPlace']>;
-
-async function bind(
-  server: Server,
-  target: ListenTarget,
-  placeOf: PlaceOf | undefined,
-): Promise<void> {
+async function bind(server: Server, target: ListenTarget, reusePort: boolean): Promise<void> {
   const address = target.kind === 'tcp' ? tcpAddress(target) : target.path;
   if (target.kind === 'unix') removeStaleSocket(target.path);
   try {
     if (target.kind === 'unix') await startListening(server, { path: target.path });
-    else await bindTcp(server, target, listenerOf(placeOf));
+    else await bindTcp(server, { host: target.host, port: target.port, reusePort });
   } catch (cause) {
     throw listenErrorFrom(target.kind, address, cause);
   }
 }
 
 /** Like Go, treat 0.0.0.0 as both IPv4 and IPv6 where the machine supports it. */
-async function bindTcp(
-  server: Server,
-  { host, port }: TcpPlace,
-  listenAt: (server: Server, place: TcpPlace) => Promise<void>,
-): Promise<void> {
-  if (host !== '0.0.0.0') return await listenAt(server, { host, port });
+async function bindTcp(server: Server, place: SocketPlace): Promise<void> {
+  if (place.host !== '0.0.0.0') return await startListening(server, place);
   try {
-    await listenAt(server, { host: '::', port });
+    await startListening(server, { ...place, host: '::' });
   } catch (cause) {
     if (!isWithoutIpv6(cause)) throw cause;
-    await listenAt(server, { host, port });
+    await startListening(server, place);
   }
-}
-
-interface TcpPlace {
-  readonly host: string;
-  readonly port: number;
-}
-
-function listenerOf(
-  placeOf: PlaceOf | undefined,
-): (server: Server, place: TcpPlace) => Promise<void> {
-  if (placeOf === undefined) return startListening;
-  return async (server, { host, port }) => {
-    const { address } = await lookup(host);
-    await startListening(server, placeOf(address, port));
-  };
 }
 
 function isWithoutIpv6(cause: unknown): boolean {
@@ -366,11 +345,10 @@ function isWithoutIpv6(cause: unknown): boolean {
   return code === 'EAFNOSUPPORT' || code === 'EADDRNOTAVAIL';
 }
 
-/** `where` is an address, path or descriptor in Node's format. */
-function startListening(server: Server, where: object): Promise<void> {
+function startListening(server: Server, place: SocketPlace): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen(where, LISTEN_BACKLOG, () => {
+    server.listen(place, LISTEN_BACKLOG, () => {
       server.removeListener('error', reject);
       resolve();
     });

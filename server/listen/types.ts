@@ -72,8 +72,8 @@ export interface ListenOptions {
   readonly endpoint?: 'client' | 'peer';
   /** Receives the certificate and handshake metrics. */
   readonly registry?: MetricRegistry;
-  /** Maps an address to custom arguments for Node's `listen`. */
-  readonly tcpPlace?: (address: string, port: number) => object;
+  /** Shares TCP ports with other processes (SO_REUSEPORT). */
+  readonly reusePort?: boolean;
   readonly httpBodyBytesMax?: number;
   /** Lowers the budget of all unfinished HTTP bodies together. */
   readonly httpBodiesBytesMax?: number;

@@ -10,9 +10,6 @@ import { type ConnectionContext, identifyPeer } from './connection-context.ts';
 import { askHandler, buildHttpRequest, nodeHeaders } from './http-message.ts';
 import { WebSocketExchange } from './websocket-exchange.ts';
 
-/** Fields that request an upgrade. Connection is filtered separately because it has other uses. */
-const DROPPED_FIELDS: ReadonlySet<string> = new Set(['upgrade', 'http2-settings']);
-
 const SUBPROTOCOL = 'Bearer';
 const FORBIDDEN = 403;
 
@@ -37,10 +34,6 @@ export function takeUpgrades(
     handleProtocols: (protocols) => (protocols.has(SUBPROTOCOL) ? SUBPROTOCOL : false),
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, rest: Buffer) => {
-    if (!isForGateway(request)) {
-      askAgain(server, request, socket, rest);
-      return;
-    }
     const upgraded = { request, connection: socket, identity: identifyPeer(socket) };
     webSockets.handleUpgrade(request, socket, rest, (webSocket) => {
       new WebSocketExchange(context, handler, webSocket, upgraded).start();
@@ -48,29 +41,8 @@ export function takeUpgrades(
   });
 }
 
-function isForGateway({ headers, url = '' }: IncomingMessage): boolean {
-  return headers.upgrade?.toLowerCase() === 'websocket' && /^\/v3(?:beta)?\//.test(url);
-}
-
-/**
- * Replays the request without its upgrade fields, because node:http has released the connection.
- */
-function askAgain(server: Server, request: IncomingMessage, socket: Socket, rest: Buffer): void {
-  const { method, url, httpVersion, rawHeaders } = request;
-  let head = `${method} ${url} HTTP/${httpVersion}\r\n`;
-  for (let i = 0; i < rawHeaders.length; i += 2) {
-    const name = rawHeaders[i] ?? '';
-    const value = rawHeaders[i + 1] ?? '';
-    if (name.toLowerCase() === 'connection') head += `${name}: ${withoutWishes(value)}\r\n`;
-    else if (!DROPPED_FIELDS.has(name.toLowerCase())) head += `${name}: ${value}\r\n`;
-  }
-  socket.pause();
-  socket.unshift(Buffer.concat([Buffer.from(`${head}\r\n`, 'latin1'), rest]));
-  server.emit('connection', socket);
-  socket.resume();
-}
-
-function withoutWishes(connection: string): string {
-  const words = connection.split(',').map((word) => word.trim());
-  return words.filter((word) => !DROPPED_FIELDS.has(word.toLowerCase())).join(', ');
+/** A request with a body is none: node:http would give a stream for it, and not the socket. */
+export function isGatewayHandshake({ headers, url = '' }: IncomingMessage): boolean {
+  const hasBody = 'transfer-encoding' in headers || Number(headers['content-length']) > 0;
+  return headers.upgrade?.toLowerCase() === 'websocket' && /^\/v3(?:beta)?\//.test(url) && !hasBody;
 }

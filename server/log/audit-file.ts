@@ -150,7 +150,7 @@ export class AuditFile {
 
   /** Retries until all is written, so that a full disk leaves no half line behind. */
   async #append(bytes: Buffer): Promise<void> {
-    for (let at = 0; at < bytes.length && !this.#isClosed; ) {
+    for (let at = 0; at < bytes.length && !this.#isClosed;) {
       try {
         const isDue =
           this.#fileBytes > 0 && this.#fileBytes + bytes.length > this.#rotation.fileBytesMax;

@@ -223,7 +223,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
    * gone because the store was compacted since; otherwise a missing record is a broken store.
    */
   load(columns: RevisionColumns, from: number, to: number, into: Uint8Array[]): void {
-    for (let next = from; next < to; ) next = this.loadSome(columns, next, to, into);
+    for (let next = from; next < to;) next = this.loadSome(columns, next, to, into);
   }
 
   /** The same, but it ends after about STORE_READ_BYTES. Returns the first row that is left. */

@@ -24,8 +24,7 @@ export type IgnoredReason =
   | 'unusableSnapshot';
 
 export type StepResult =
-  | { readonly kind: 'taken' }
-  | { readonly kind: 'ignored'; readonly reason: IgnoredReason };
+  { readonly kind: 'taken' } | { readonly kind: 'ignored'; readonly reason: IgnoredReason };
 
 export const TAKEN: StepResult = { kind: 'taken' };
 

@@ -128,7 +128,7 @@ export class LogSpill implements SpilledLog {
     const readBytes = readSync(must(this.#file, 'a chunk has a file'), bytes, 0, sizeBytes, offset);
     if (readBytes < sizeBytes || crc32c(0, bytes) !== crc) throw new Error('checksum mismatch');
     const entries: Entry[] = [];
-    for (let start = 0; start < sizeBytes; ) {
+    for (let start = 0; start < sizeBytes;) {
       const end = start + HEAD_BYTES + bytes.readUInt32LE(start + HEAD_BYTES - 4);
       entries.push({
         type: bytes.readUInt8(start + 8),

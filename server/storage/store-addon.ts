@@ -39,7 +39,7 @@ export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
 function bindOwnSymbols(): void {
   const { RTLD_LAZY, RTLD_DEEPBIND } = constants.dlopen;
   const root = folderOf(PACKAGE);
-  if (root === undefined || RTLD_DEEPBIND === undefined || !('zstd' in process.versions)) return;
+  if (root === undefined || RTLD_DEEPBIND === undefined) return;
   // The flag also makes the addon prefer the C library's `free`, which must not get memory of
   // another allocator: that of another runtime, or one that is preloaded.
   if (OTHER_RUNTIMES.some((name) => name in process.versions)) return;

@@ -8,12 +8,12 @@ import { OTLPTraceExporter as HttpExporter } from '@opentelemetry/exporter-trace
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import {
   AlwaysOffSampler,
-  BasicTracerProvider,
   BatchSpanProcessor,
   ParentBasedSampler,
   type SpanExporter,
   TraceIdRatioBasedSampler,
-} from '@opentelemetry/sdk-trace-base';
+  TracerProvider,
+} from '@opentelemetry/sdk-trace';
 import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -50,7 +50,7 @@ const METADATA: TextMapGetter<AnyCall> = {
 export function startTracing(config: TracingConfig, clock: Clock, logger: Logger): Tracing {
   const { serviceName, instanceId, samplesPerMillion } = config;
   setGlobalErrorHandler((error) => logger.warn('failed to send traces', { error }));
-  const provider = new BasicTracerProvider({
+  const provider = new TracerProvider({
     resource: resourceFromAttributes({
       'service.name': serviceName,
       ...(instanceId === '' ? {} : { 'service.instance.id': instanceId }),
@@ -61,7 +61,7 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
           ? new AlwaysOffSampler()
           : new TraceIdRatioBasedSampler(samplesPerMillion / MILLION),
     }),
-    spanProcessors: [new BatchSpanProcessor(createExporter(config.address))],
+    spanProcessors: [new BatchSpanProcessor({ exporter: createExporter(config.address) })],
   });
   const tracer = provider.getTracer('etcd');
   const propagator = new W3CTraceContextPropagator();
@@ -97,7 +97,7 @@ function createExporter(address: string): SpanExporter {
   return new HttpExporter({ url: url.href, httpAgentOptions });
 }
 
-async function stopWithin(provider: BasicTracerProvider): Promise<void> {
+async function stopWithin(provider: TracerProvider): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const patience = new Promise<void>((resolve) => {
     timer = setTimeout(resolve, FLUSH_MS_MAX);

@@ -108,7 +108,7 @@ it.each([0, 1, 2])('opens no stream for a call canceled after %i microtasks', as
   expect(request).toHaveBeenCalledOnce();
 });
 
-it('ends streams of renewals without a reset, of which Node.js 24 tolerates few', async () => {
+it('ends streams of renewals without a reset, of which Node.js tolerates few', async () => {
   const { client, session } = await connected();
   const request = vi.spyOn(session, 'request');
   const leased = await Session.open(client);

@@ -10,7 +10,7 @@ import { EtcdClient } from '../../client/index.ts';
 /** Uncompressed and without a byte: a PutResponse whose fields are all unset. */
 const EMPTY_MESSAGE = Buffer.alloc(5);
 
-// On Node.js 24, grpc-js words a failure differently while the request is still being written.
+// grpc-js words a failure differently while the request is still being written.
 describe.each([
   ['a write', 'value'],
   ['a write larger than the window', 'x'.repeat(1e6)],
@@ -34,7 +34,7 @@ describe.each([
   });
 });
 
-test('the refusal in the words of Node.js 24 is recognized on every Node.js', async () => {
+test('a refusal is recognized in the words for a request that is still being written', async () => {
   const status = {
     'grpc-status': '14',
     'grpc-message': 'Write error: Stream closed with error code NGHTTP2_REFUSED_STREAM',

@@ -135,7 +135,7 @@ async function refusalsOfThree(cluster: TestCluster, kind: Kind): Promise<void> 
  * nothing, so it is undone and the member restarted again.
  */
 async function refusalOfNewConnection(cluster: TestCluster): Promise<void> {
-  for (let isLate = true; isLate; ) {
+  for (let isLate = true; isLate;) {
     const [leader, follower] = await cluster.leaderFirst();
     const members = leader.client.cluster;
     const id = await idOf(follower);

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../support/paths.ts';
-import { TS_LOADER_ARGS } from '../support/server-process.ts';
 
 const PROGRAM = `import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -33,7 +32,7 @@ it.each([
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const temporary = join(folder, 'tmp');
   mkdirSync(temporary);
-  const args = [...TS_LOADER_ARGS, '--input-type=module', '-e', PROGRAM, folder, `${isWaiting}`];
+  const args = ['--input-type=module', '-e', PROGRAM, folder, `${isWaiting}`];
   const { signal, stderr } = spawnSync(process.execPath, args, {
     cwd: ROOT,
     env: { ...process.env, TMPDIR: temporary },

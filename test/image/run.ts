@@ -431,7 +431,7 @@ function isHealthy(root: string, config: Config, url: string): boolean {
 }
 
 async function firstHealth(url: string, member: ChildProcess, withinMs: number): Promise<string> {
-  for (const deadline = Date.now() + withinMs; Date.now() < deadline; ) {
+  for (const deadline = Date.now() + withinMs; Date.now() < deadline;) {
     if (member.exitCode !== null) throw new Error(`the server ended with ${member.exitCode}`);
     try {
       const response = await fetch(`${url}/health`, { signal: AbortSignal.timeout(2_000) });

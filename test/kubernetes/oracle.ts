@@ -30,14 +30,7 @@ const SILENCE_MS_MAX = 61_000;
 const REPORTS_MAX = 3;
 
 export type Rule =
-  | 'quorum'
-  | 'learners'
-  | 'changes'
-  | 'identity'
-  | 'claims'
-  | 'status'
-  | 'events'
-  | 'waits';
+  'quorum' | 'learners' | 'changes' | 'identity' | 'claims' | 'status' | 'events' | 'waits';
 
 export interface Broken {
   readonly rule: Rule;

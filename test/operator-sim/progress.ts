@@ -115,7 +115,7 @@ class Run {
   }
 
   endure(spanMs: number): void {
-    for (const endMs = this.#world.nowMs + spanMs; this.#world.nowMs < endMs; ) this.#round();
+    for (const endMs = this.#world.nowMs + spanMs; this.#world.nowMs < endMs;) this.#round();
   }
 
   recover(): number {

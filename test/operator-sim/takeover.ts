@@ -138,7 +138,7 @@ export class TakeoverRun {
   /** Returns the time from the last fault to the end. */
   run(): number {
     const { world } = this;
-    for (let quiet = 0; quiet < 12 && world.api.cluster !== undefined; ) {
+    for (let quiet = 0; quiet < 12 && world.api.cluster !== undefined;) {
       const phase = world.takeover?.phase ?? 'Checking';
       const rounds = this.#rounds.get(phase) ?? 0;
       this.#rounds.set(phase, rounds + 1);

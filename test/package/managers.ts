@@ -7,7 +7,7 @@ import { mustRun } from '../support/run.ts';
 
 export interface Manager {
   readonly name: string;
-  /** What provides the program, and a Node that it supports. */
+  /** The packages that provide the program. */
   readonly packages: readonly string[];
   /** It cannot install from a file URL. */
   readonly needsServer?: boolean;
@@ -28,7 +28,7 @@ export const MANAGERS: readonly Manager[] = [
   { name: 'npm-11', packages: ['npm@11.19.1'], ...NPM },
   {
     name: 'npm-12',
-    packages: ['npm@12.2.3', 'node@24.24.0'],
+    packages: ['npm@12.2.3'],
     ...NPM,
     settings: () => ({ '.npmrc': 'allow-git=root\n' }),
   },

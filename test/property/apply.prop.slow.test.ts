@@ -5,7 +5,7 @@
 // same bytes and the same hash. A failure means: an answer differs from etcd's, or members drift
 // apart.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
@@ -149,8 +149,8 @@ function answerOf(world: ApplyWorld, next: Command): unknown {
 }
 
 describe('applying', () => {
-  it('answers as a model of plain maps does', () => {
-    fc.assert(
+  it('answers as a model of plain maps does', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), (commands) => {
         const world = new ApplyWorld();
         const model = new KvModel();
@@ -167,9 +167,9 @@ describe('applying', () => {
     );
   });
 
-  it('leaves the same bytes on every member, at any pace and through restarts', () => {
+  it('leaves the same bytes on every member, at any pace and through restarts', async () => {
     const paces = fc.array(fc.tuple(command, fc.integer({ min: 0, max: 5 })), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(paces, (steps) => {
         const first = new ApplyWorld();
         for (const [next] of steps) first.apply(next);

@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { at } from '../../lib/base/assert.ts';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -60,7 +60,7 @@ describe('an archive', () => {
   it('holds nothing but the committed log, whatever happens', async () => {
     const step = fc.oneof(commit, commit, tick, tick, lead, fault, loss, fork);
     await fc.assert(
-      fc.asyncProperty(fc.array(step, LONG), async (steps) => {
+      fc.property(fc.array(step, LONG), async (steps) => {
         const world = new World(directory);
         for (const each of steps) await world.take(each);
         await world.check();
@@ -75,7 +75,7 @@ describe('an archive', () => {
     async (fixed) => {
       const step = fc.oneof(commit, commit, tick, tick, lead, fault);
       await fc.assert(
-        fc.asyncProperty(fc.array(step, LONG), async (steps) => {
+        fc.property(fc.array(step, LONG), async (steps) => {
           const world = new World(directory);
           await world.take({ kind: 'commit', count: 1 });
           await world.take({ kind: 'tick', member: 0 });

@@ -3,7 +3,7 @@
 // people with rights of random age, on the applier and on a model of plain maps; then the same on
 // members that restart, that get their state from others and that apply in steps: their bytes must
 // be equal. A failure means that somebody reads what others guard, or that members drift apart.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
@@ -131,8 +131,8 @@ function identityOf({ name, age }: Step, revision: number): Identity {
 }
 
 describe('users, roles and rights', () => {
-  it('are what a model of plain maps says', () => {
-    fc.assert(
+  it('are what a model of plain maps says', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const world = begun();
         const model = new AuthModel(KEYS);
@@ -152,8 +152,8 @@ describe('users, roles and rights', () => {
     );
   });
 
-  it('are the same on every member, also on one that restarts or starts from a snapshot', () => {
-    fc.assert(
+  it('are the same on every member, also on one that restarts or starts from a snapshot', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const first = begun();
         let second = begun();

@@ -2,7 +2,7 @@
 // right data or its own error, within the test's time limit and memory in proportion to the file.
 
 import * as fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
@@ -67,7 +67,7 @@ async function expectRightOrRefused(valid: Uint8Array, read, Refusal, numRuns: n
   const right = await read(Buffer.from(valid));
   expect(right).toBeDefined();
   let refusals = 0;
-  const property = fc.asyncProperty(mutationsOf(valid), async (bytes) => {
+  const property = fc.property(mutationsOf(valid), async (bytes) => {
     const before = process.memoryUsage().arrayBuffers;
     let found: unknown;
     try {

@@ -5,7 +5,7 @@
 // that nodes split and merge. A failure means: reads at some revision, counts or compaction would
 // be wrong.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { KeyIndex } from '../../server/mvcc/key-index.ts';
@@ -110,8 +110,8 @@ const step = fc.oneof(
 );
 
 describe('key index', () => {
-  it('equals a map of histories', () => {
-    fc.assert(
+  it('equals a map of histories', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 60 }),
         key,
@@ -165,8 +165,8 @@ describe('key index', () => {
     );
   });
 
-  it('keeps its order and counts through many splits and merges', () => {
-    fc.assert(
+  it('keeps its order and counts through many splits and merges', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 1, max: 3000 }),
@@ -259,7 +259,7 @@ describe('key index', () => {
 function recordsOf(index: KeyIndex, id: number, limit: number): Revision[] {
   const found: Revision[] = [];
   const part: number[] = [];
-  for (let isAll = false; !isAll; ) {
+  for (let isAll = false; !isAll;) {
     isAll = index.recordsFrom(id, found.at(-1)?.main ?? 0, limit, part);
     expect(part.length <= 4 * limit).toBe(true);
     for (let i = found.length === 0 ? 0 : 4; i < part.length; i += 4) {

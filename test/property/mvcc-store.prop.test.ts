@@ -7,7 +7,7 @@
 // the end every retained revision is compared. A failure means: a client would read something that
 // was never so.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
@@ -288,8 +288,8 @@ const step = fc.oneof(
 );
 
 describe('store', () => {
-  it('equals a copy of all keys per revision', () => {
-    fc.assert(
+  it('equals a copy of all keys per revision', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
         const world = new World();
         for (const s of steps) {

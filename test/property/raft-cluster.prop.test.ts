@@ -4,7 +4,7 @@
 // and are promoted, logs are compacted, leadership moves; checkers look after every step. A failure
 // prints the seed; running with it again gives the same walk.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { at } from '../../lib/base/assert.ts';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -381,8 +381,8 @@ describe('a cluster under faults keeps its promises', () => {
     { members: 5, preVote: true, checkQuorum: true, changesMembers: false },
     { members: 3, preVote: true, checkQuorum: true, changesMembers: true },
     { members: 4, preVote: false, checkQuorum: false, changesMembers: true },
-  ])('%o', (options) => {
-    fc.assert(
+  ])('%o', async (options) => {
+    await fc.assert(
       fc.property(SEED, (seed) => {
         walk({ ...options, seed, steps: 1500 });
       }),

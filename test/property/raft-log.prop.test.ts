@@ -3,7 +3,7 @@
 // disk, and a queue of writes between them. A failure means that a crash could lose an acknowledged
 // entry, or that the log's indexes are off.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { RaftLog } from '../../server/raft/log.ts';
@@ -101,7 +101,7 @@ class Model {
   }
 }
 
-it('what counts as durable is durable', () => {
+it('what counts as durable is durable', async () => {
   const operation = fc.oneof(
     fc.record({
       kind: fc.constant('append' as const),
@@ -115,7 +115,7 @@ it('what counts as durable is durable', () => {
     fc.record({ kind: fc.constant('apply' as const) }),
     fc.record({ kind: fc.constant('compact' as const) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
       const model = new Model();
       for (const op of operations) {

@@ -2,7 +2,7 @@
 // all small inputs a generator finds. A failure means that entries could commit, or leaders be
 // elected, without a majority.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { quorumValue, voteResult } from '../../server/raft/quorum.ts';
 
@@ -16,8 +16,8 @@ function dumbQuorumValue(values: readonly number[]): number {
   return best;
 }
 
-it('the quorum value is the largest that a majority has reached', () => {
-  fc.assert(
+it('the quorum value is the largest that a majority has reached', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(9), { maxLength: 9 }), (values) => {
       expect(quorumValue([...values])).toBe(dumbQuorumValue(values));
     }),
@@ -25,9 +25,9 @@ it('the quorum value is the largest that a majority has reached', () => {
   );
 });
 
-it('an election is won by a majority, and lost once nobody could still win it', () => {
+it('an election is won by a majority, and lost once nobody could still win it', async () => {
   const answer = fc.constantFrom('granted', 'rejected', 'silent');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(answer, { maxLength: 9 }), (answers) => {
       const granted = answers.filter((a) => a === 'granted').length;
       const rejected = answers.filter((a) => a === 'rejected').length;

@@ -5,7 +5,7 @@
 // failure means members that drift apart, readers who see half a transaction, or answers that
 // depend on the pace.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
@@ -187,9 +187,9 @@ function applyInSteps(world: ApplyWorld, next: Command, between: () => void): Ap
 }
 
 describe('commands in steps', () => {
-  it('do what they do in one go, and are seen as a whole', () => {
+  it('do what they do in one go, and are seen as a whole', async () => {
     let steps = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(command, fc.boolean(), (next, isCompacting) => {
         const [atOnce, inSteps] = [openWorld(), openWorld()];
         const watchers = [watch(atOnce), watch(inSteps)];
@@ -222,8 +222,8 @@ describe('commands in steps', () => {
     expect(steps).toBeGreaterThan(50);
   });
 
-  it('leave nothing behind when the process ends in the middle, and are replayed', () => {
-    fc.assert(
+  it('leave nothing behind when the process ends in the middle, and are replayed', async () => {
+    await fc.assert(
       fc.property(command, fc.integer({ min: 0, max: 12 }), (next, stepCount) => {
         const atOnce = openWorld();
         atOnce.apply(next);

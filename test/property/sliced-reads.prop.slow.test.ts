@@ -4,7 +4,7 @@
 // before; with a compaction in between, the same answer or "compacted". A failure means answers
 // that mix revisions, or that depend on how big they are.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import {
@@ -167,8 +167,8 @@ const txnOf = (parts: { compare: Compare[]; success: RangeRequest[]; failure: Ra
   });
 
 describe('reads in slices', () => {
-  it('ranges answer as in one go', () => {
-    fc.assert(
+  it('ranges answer as in one go', async () => {
+    await fc.assert(
       fc.property(range, (request) => {
         const world = openWorld();
         const expected = inOneGo(() => executeRange(world.store, request));
@@ -178,8 +178,8 @@ describe('reads in slices', () => {
     );
   });
 
-  it('transactions answer as in one go', () => {
-    fc.assert(
+  it('transactions answer as in one go', async () => {
+    await fc.assert(
       fc.property(transaction, (parts) => {
         const world = openWorld();
         const request = txnOf(parts);
@@ -190,9 +190,9 @@ describe('reads in slices', () => {
     );
   });
 
-  it('a compaction that revokes its pin leaves the response as it is, or an error', () => {
+  it('a compaction that revokes its pin leaves the response as it is, or an error', async () => {
     let compacted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(transaction, fc.integer({ min: 1, max: 6 }), (parts, turn) => {
         const world = openWorld();
         const request = txnOf(parts);

@@ -5,7 +5,7 @@
 // the rest after all sinks were drained. A failure means: a client would miss a change, see one
 // twice, or trust a revision too early.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
@@ -362,9 +362,9 @@ function watch(world: World, s: Extract<Step, { op: 'watch' }>): void {
 const WHILE_APPLYING = ['write', 'watch', 'compact', 'cancel', 'progress', 'drain'];
 
 describe('watch', () => {
-  it('tells the history when many watchers of a range get several revisions at once', () => {
+  it('tells the history when many watchers of a range get several revisions at once', async () => {
     const batches = fc.array(fc.array(step, { maxLength: 12 }), { maxLength: 8, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(batches, (all) => {
         const world = new World();
         for (const capacity of [1, 20, 50, 1000]) {
@@ -388,10 +388,10 @@ describe('watch', () => {
     );
   });
 
-  it('tells the history when values or previous values fill a slice', () => {
+  it('tells the history when values or previous values fill a slice', async () => {
     const sizeBytes = fc.constantFrom(0, STORE_READ_BYTES / 3, STORE_READ_BYTES);
     const sizes = fc.array(sizeBytes.map(Math.floor), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), sizes, (steps, valueSizes) => {
         const world = new World();
         world.valueSizes = valueSizes;
@@ -407,8 +407,8 @@ describe('watch', () => {
     );
   });
 
-  it('tells the history', () => {
-    fc.assert(
+  it('tells the history', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
         const world = new World();
         for (const capacity of [1, 2, 5, 1000]) {

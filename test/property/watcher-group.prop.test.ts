@@ -2,7 +2,7 @@
 // and go. Method: random additions and removals of single keys and overlapping ranges against a
 // linear search. A failure means: a watcher would miss events or get those of others.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { WatcherOwner } from '../../server/mvcc/watch/watcher.ts';
@@ -51,8 +51,8 @@ const end = fc.oneof(fc.constant(EMPTY_BYTES), fc.constant(new Uint8Array(1)), k
 const step = fc.record({ remove: fc.boolean(), pick: fc.nat(40), key, end });
 
 describe('watcher group', () => {
-  it('equals a linear search', () => {
-    fc.assert(
+  it('equals a linear search', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 80, size: 'max' }),
         key,

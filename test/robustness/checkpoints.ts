@@ -207,7 +207,7 @@ function keyOf(number: number): Uint8Array {
  * revision of it.
  */
 async function checkpointOf(member: MemberProcess, atLeast: number): Promise<number> {
-  for (const endMs = performance.now() + CHECKPOINT_TIMEOUT_MS; ; ) {
+  for (const endMs = performance.now() + CHECKPOINT_TIMEOUT_MS; ;) {
     const revisions = linesOf(member, KEPT_LINE).map((line) => Number(line['revision']));
     const found = revisions.find((revision) => revision >= atLeast);
     if (found !== undefined) return found;

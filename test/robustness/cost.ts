@@ -70,9 +70,8 @@ const keys = Number(values.keys);
 const limitMs = Number(values.limit);
 const dataDir = mkdtempSync(join(tmpdir(), 'etcd-cost-'));
 const [clientPort = 0, peerPort = 0] = await freePorts(2);
-process.env['ETCD_TS_NODE_FLAGS'] = ['test/support/ts-loader.mjs', 'test/robustness/slow-turns.ts']
-  .map((file) => `--import ${pathToFileURL(resolve(ROOT, file))}`)
-  .join(' ');
+process.env['ETCD_TS_NODE_FLAGS'] =
+  `--import ${pathToFileURL(resolve(ROOT, 'test/robustness/slow-turns.ts'))}`;
 const args = ['--quota-backend-bytes=-1', '--snapshot-count=1000000'];
 const options = { dataDir, clientPort, peerPort, args };
 let member = await MemberProcess.start(options);

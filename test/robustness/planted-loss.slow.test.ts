@@ -19,11 +19,10 @@ exec '${process.execPath}' '${PROGRAMS.etcd}' "$@"
 `;
   writeFileSync(launcher, script, { mode: 0o755 });
   const settings = { ETCD_TS_BIN: launcher, TMPDIR: folder, CRASH_ROUNDS: '1', SEED: '1' };
-  const { code, stdout } = await run(
-    process.execPath,
-    ['--import', './test/support/ts-loader.mjs', 'test/robustness/crash.ts', 'kills'],
-    { env: { ...process.env, ...settings }, timeoutMs: 280_000 },
-  );
+  const { code, stdout } = await run(process.execPath, ['test/robustness/crash.ts', 'kills'], {
+    env: { ...process.env, ...settings },
+    timeoutMs: 280_000,
+  });
   expect(existsSync(lost)).toBe(true);
   expect(code, stdout).toBe(1);
   expect(stdout).toContain('clients were told');

@@ -59,7 +59,7 @@ async function writeAndWatch(member: MemberProcess): Promise<void> {
   calls.close();
 }
 
-/** Newer versions of Node refuse an address as the name of a TLS server. */
+/** Node.js refuses an address as the name of a TLS server. */
 async function tlsByAddress(node: string): Promise<string> {
   const dataDir = mkdtempSync(join(tmpdir(), 'etcd-smoke-'));
   const [clientPort = 0, peerPort = 0] = await freePorts(2);

@@ -6,7 +6,6 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { NODE_MAJOR } from '../../scripts/image/node-binary.ts';
 import { PART_STEPS } from '../choose-steps.ts';
 import { ROOT } from '../support/paths.ts';
 
@@ -73,22 +72,6 @@ it('takes the same seed in each run of a commit, and another for the next commit
   commit('second');
   expect(ci({ CI_ONLY: 'sim-quotas' }).seed).not.toBe(seed);
   expect(ci({ CI_ONLY: 'sim-quotas', SEED: `${seed}` }).seed).toBe(seed);
-});
-
-it.each([
-  [{ SEED: '5' }, true],
-  [{ SEED: '7' }, false],
-  [{ SEED: '7', CI_NODE: 'image' }, true],
-  [{ SEED: '5', CI_NODE: 'machine' }, false],
-])("with %o, the slow steps run on the image's Node.js: %s", (settings, isOnImage) => {
-  const bin = join(folder, '.cache/image-node/node_modules/.bin');
-  mkdirSync(bin, { recursive: true });
-  writeFileSync(join(bin, 'node'), '#!/bin/sh\necho image\n', { mode: 0o755 });
-  writeFileSync(join(folder, 'npm'), '#!/bin/sh\necho "npm $* on $(node --version)"\n');
-  const { lines } = ci({ CI_ONLY: 'test client', ...settings });
-  expect(lines).toContainEqual(expect.stringMatching(/^npm test on v/));
-  expect(lines.includes('npm run test:slow -- client on image')).toBe(isOnImage);
-  expect(lines.some((line) => line.includes(`@^${NODE_MAJOR} `))).toBe(isOnImage);
 });
 
 it.each(['x', '-1', '08', '1234567890'])('refuses the seed %s', (seed) => {

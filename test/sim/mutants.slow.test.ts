@@ -8,7 +8,6 @@ import { describe, expect, it } from 'vitest';
 import { MUTANTS } from './mutants.ts';
 
 const MAIN = fileURLToPath(new URL('./main.ts', import.meta.url));
-const LOADER = new URL('../support/ts-loader.mjs', import.meta.url).href;
 
 const ALL = Object.entries(MUTANTS);
 const OF_SIMULATOR = ALL.filter(([, { tests }]) => tests === undefined);
@@ -17,7 +16,7 @@ const OF_TESTS = ALL.filter(([, { tests }]) => tests !== undefined);
 describe('a deliberate error', () => {
   it.each(OF_SIMULATOR)('%s is found', (name, { flags: runs = ['--plots'] }) => {
     const flags = ['--seeds', '1-40', '--ticks', '600', ...runs, '--once', '--quiet', '--stop'];
-    const args = ['--import', LOADER, MAIN, ...flags, '--mutant', name];
+    const args = [MAIN, ...flags, '--mutant', name];
     const { stdout, stderr, status } = spawnSync(process.execPath, args, { encoding: 'utf8' });
     expect(stderr).toBe('');
     expect(stdout).toMatch(/^seed \d+ failed: /m);

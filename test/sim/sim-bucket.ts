@@ -53,7 +53,7 @@ export class SimBucket {
       find: (name) => ask(() => page(name, '').find((file) => file.name === name)),
       read: (name) => ask(() => Readable.from([this.#read(name)])),
       list: async function* (prefix) {
-        for (let after: string | undefined = ''; after !== undefined; ) {
+        for (let after: string | undefined = ''; after !== undefined;) {
           const start: string = after;
           const files: StoredFile[] = await ask(() => page(prefix, start));
           yield* files;

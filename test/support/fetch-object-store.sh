@@ -6,8 +6,7 @@ set -eu
 
 minio=2025.01.20.14.49.07
 s3rver=3.7.1
-# The last one for Node 20.
-azurite=3.35.0
+azurite=3.38.0
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 mkdir -p "$here/../../.cache"
 cache=$(CDPATH='' cd -- "$here/../../.cache" && pwd -P)

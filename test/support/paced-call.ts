@@ -52,7 +52,7 @@ export class PacedCall {
   /** The fields of the next message, as number and value. Throws if the call ends in it. */
   async *fields(): AsyncGenerator<readonly [number, Buffer | number]> {
     const sizeBytes = (await this.#read(5)).readUInt32BE(1);
-    for (const end = this.#readBytes + sizeBytes; this.#readBytes < end; ) {
+    for (const end = this.#readBytes + sizeBytes; this.#readBytes < end;) {
       const tag = await this.#varint();
       const value = await this.#varint();
       yield [tag >>> 3, (tag & 7) === 2 ? await this.#read(value) : value];
@@ -75,7 +75,7 @@ export class PacedCall {
 
   async #read(sizeBytes: number): Promise<Buffer> {
     const parts = [this.#bytes];
-    for (let heldBytes = this.#bytes.length; heldBytes < sizeBytes; ) {
+    for (let heldBytes = this.#bytes.length; heldBytes < sizeBytes;) {
       const { value, done } = await this.#chunks.next();
       if (done === true) throw new Error(`the call ended early: ${this.#status}`);
       parts.push(value);

@@ -1,6 +1,6 @@
 // Property tests draw the same inputs in every run, and a mistyped SEED is refused. A failure means
 // that `npm test` can fail by chance, or that a run of many seeds runs none.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseSeeds, seedOr } from './seeds.ts';
 

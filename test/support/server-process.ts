@@ -2,20 +2,11 @@
 // free ports and a temporary directory. With TEST_SERVER=memory it is etcd-ts/testing instead.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { join } from 'node:path';
 import type { TestEtcd } from '../../server/testing/types.ts';
 import { freePort } from './free-ports.ts';
 import { MemberProcess } from './member-process.ts';
 import { PROGRAMS } from './programs.ts';
-
-const ROOT = resolve(import.meta.dirname, '../..');
-
-/** Arguments of node with which the TypeScript sources run. */
-export const TS_LOADER_ARGS: readonly string[] = [
-  '--import',
-  pathToFileURL(resolve(ROOT, 'test/support/ts-loader.mjs')).href,
-];
 
 export const SERVER_MAIN: string = PROGRAMS.etcd;
 

@@ -1,6 +1,6 @@
 // Runs before every test file.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { seedOr } from './seeds.ts';
 

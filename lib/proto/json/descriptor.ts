@@ -5,14 +5,7 @@ import { ENUMS, MESSAGES } from '../gen/json-table.ts';
 import type { EnumText } from './table-types.ts';
 
 export type FieldKind =
-  | 'int64'
-  | 'uint64'
-  | 'uint32'
-  | 'bool'
-  | 'bytes'
-  | 'string'
-  | 'enum'
-  | 'message';
+  'int64' | 'uint64' | 'uint32' | 'bool' | 'bytes' | 'string' | 'enum' | 'message';
 
 const SCALARS: ReadonlySet<string> = new Set([
   'int64',

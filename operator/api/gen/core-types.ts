@@ -1,4 +1,4 @@
-// Generated from the OpenAPI of Kubernetes v1.34.0 by "npm run gen:crd"; edits are overwritten.
+// Generated from the OpenAPI of Kubernetes release-1.36 by "npm run gen:crd"; edits are overwritten.
 
 /**
  * Types by field; one that ends in "[]" is a list, "map" has texts by text. A field that ends in

@@ -103,13 +103,7 @@ export class MsgAppEncoder implements StreamEncoder {
 }
 
 type Step =
-  | 'type'
-  | 'entryCount'
-  | 'entryLength'
-  | 'entry'
-  | 'commit'
-  | 'messageLength'
-  | 'message';
+  'type' | 'entryCount' | 'entryLength' | 'entry' | 'commit' | 'messageLength' | 'message';
 
 export class MsgAppDecoder implements StreamDecoder {
   readonly #bytes: ChunkQueue;

@@ -114,7 +114,7 @@ export class PeerConnector {
 }
 
 /**
- * Adds the TLS options when it connects. Node.js 24 reuses no connection whose request has its own
+ * Adds the TLS options when it connects. Node.js reuses no connection whose request has its own
  * checkServerIdentity. It resumes no session, because node:tls would not verify the host name.
  */
 class SecureAgent extends HttpsAgent {

@@ -86,7 +86,7 @@ export class StreamedEvents {
 
   /** Each batch is little work, and may be empty. */
   *batches({ fromSub, count }: EventSpan): Generator<readonly WatchEvent[], void, undefined> {
-    for (const place = { sub: fromSub, left: count }; place.left > 0; ) yield this.#read(place);
+    for (const place = { sub: fromSub, left: count }; place.left > 0;) yield this.#read(place);
   }
 
   /** Reads the next batch and advances `place`. The generator keeps no records while it waits. */

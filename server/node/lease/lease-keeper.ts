@@ -61,7 +61,7 @@ export class LeaseKeeper {
     if (this.#cancel === undefined) return;
     const clock = this.#clock;
     const startMs = clock.monotonicMs();
-    for (let nowMs = startMs; this.#lessor.continuePromotion(nowMs); ) {
+    for (let nowMs = startMs; this.#lessor.continuePromotion(nowMs);) {
       nowMs = clock.monotonicMs();
       if (nowMs - startMs < BACKGROUND_SLICE_MS) continue;
       this.#scheduler.soon(() => this.#continuePromotion());

@@ -29,7 +29,7 @@ export async function verifyInSlices(
       for (; ahead < offset + SCRUB_AHEAD_BYTES; ahead += scratch.length) {
         await handle.read(scratch, 0, scratch.length, ahead);
       }
-      for (const end = offset + SCRUB_SLICE_BYTES; offset < end; ) {
+      for (const end = offset + SCRUB_SLICE_BYTES; offset < end;) {
         const step = steps.next();
         if (step.done === true) return step.value;
         offset = step.value;

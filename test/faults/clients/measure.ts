@@ -87,7 +87,7 @@ async function prepare(member: TestMember, { hasUsers }: Nuisance): Promise<stri
 
 async function longest(run: () => Promise<unknown>): Promise<number> {
   let seconds = 0;
-  for (const endMs = performance.now() + NUISANCE_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + NUISANCE_MS; performance.now() < endMs;) {
     const startMs = performance.now();
     const isOk = await run().then(
       () => true,

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Inside the lab: builds stand-ins for the two images that come from a registry, node:24-trixie and kind's node image.
+# Inside the lab: builds stand-ins for the two images that come from a registry, node:26-trixie and kind's node image.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd -P)
 guard=$here/../../kubernetes/nodes/private-sysctls.sh
@@ -25,7 +25,7 @@ build_builder() {
   tar -c --transform 's,^nodejs,usr/local,S;s,^npm/cache,root/.npm,S;s,^debian/,,S' nodejs npm/cache debian/mirror \
     -C builder --exclude ./usr/local . |
     docker import -c "$search_path" -c 'ENV DEBIAN_MIRROR=copy:/mirror/debian' \
-      -c "ENV npm_config_offline=true npm_config_audit=false npm_config_registry=$(<npm/registry)" - node:24-trixie
+      -c "ENV npm_config_offline=true npm_config_audit=false npm_config_registry=$(<npm/registry)" - node:26-trixie
 }
 
 kubeadm_image() { kubeadm config images list --kubernetes-version "$version" 2>/dev/null | grep "/$1:"; }

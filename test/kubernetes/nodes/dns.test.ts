@@ -4,7 +4,7 @@
 // another kind.
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../operator/kube/decode.ts';
 import { addressesOf, answerTo, type ZoneObjects } from './dns-zone.ts';
@@ -78,9 +78,9 @@ it('the DNS server is understood by a resolver', async () => {
   }
 });
 
-it('takes nothing else for a question', () => {
+it('takes nothing else for a question', async () => {
   const bytes = fc.uint8Array({ maxLength: 80 }).map((array) => Buffer.from(array));
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (message) => {
       if (answerTo(message, objects) !== undefined) expect(message.readUInt16BE(4)).toBe(1);
     }),

@@ -1,7 +1,7 @@
 // Goal: the fast checksum is CRC-32C at every length and offset. Method: the definition, bit by
 // bit, beside it. A failure means logs and hashes that etcd takes for damaged.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { combineCrc32c, crc32c } from '../../../lib/base/crc32c.ts';
 
@@ -19,10 +19,10 @@ it('gives the checksums of RFC 3720, B.4', () => {
   expect(crc32c(0, new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);
 });
 
-it('equals the definition for any part of any length', () => {
+it('equals the definition for any part of any length', async () => {
   const bytes = Uint8Array.from({ length: 20_100 }, (_, i) => (i * i) >>> 5);
   const lengths = fc.oneof(fc.nat(80), fc.integer({ min: 8170, max: 8240 }), fc.nat(20_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(0xffffffff), fc.nat(100), lengths, (crc, start, length) => {
       const part = bytes.subarray(start, start + length);
       const expected = byDefinition(crc, part);

@@ -1,6 +1,6 @@
 // Goal: the heap always shows what falls due first. Method: random schedules, moves and removals
 // against a plain list that is searched. A failure means that a lease expires late or never.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DueHeap, type DueItem } from '../../../lib/base/due-heap.ts';
 
@@ -9,8 +9,8 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('remove' as const), item: fc.nat(20), dueMs: fc.nat(50) }),
 );
 
-it('agrees with a list', () => {
-  fc.assert(
+it('agrees with a list', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const items: DueItem[] = Array.from({ length: 21 }, () => ({ dueMs: 0, heapIndex: -1 }));
       const heap = new DueHeap<DueItem>();

@@ -1,6 +1,6 @@
 // Goal: durations are read and printed as Go does. Method: a table, and a round trip of random
 // spans. A failure means a timeout of another length than the user wrote.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatDurationNs, parseDurationNs } from '../../../lib/base/duration.ts';
 
@@ -53,8 +53,8 @@ describe('formatDurationNs', () => {
     expect(formatDurationNs(span)).toBe(expected);
   });
 
-  it('prints what is read back as the same span', () => {
-    fc.assert(
+  it('prints what is read back as the same span', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(2 ** 50), max: 2 ** 50 }), (span) => {
         expect(parseDurationNs(formatDurationNs(span))).toBe(span);
       }),

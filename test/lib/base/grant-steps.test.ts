@@ -1,7 +1,7 @@
 // Goal: a grant leaves exactly the wanted rights on its range, and no right that stays lapses, even
 // if it is interrupted and repeated. Method: random lists in a model of etcd's grant and revoke.
 // A failure means that a role keeps a right, or that its watches end without need.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Grant, type GrantStep, grantSteps } from '../../../lib/base/grant-steps.ts';
 
@@ -27,8 +27,8 @@ function rightsOf(held: readonly Grant[]): string[] {
   );
 }
 
-it('changes only the rights that differ, also after an interruption', () => {
-  fc.assert(
+it('changes only the rights that differ, also after an interruption', async () => {
+  await fc.assert(
     fc.property(fc.array(grant, { maxLength: 4 }), grant, fc.nat(6), (before, wanted, cut) => {
       const others = before.filter(({ rangeEnd }) => rangeEnd !== wanted.rangeEnd);
       const [old, goal] = [rightsOf(before), rightsOf([...others, wanted])];

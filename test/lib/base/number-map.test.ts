@@ -2,7 +2,7 @@
 // numbers close together and far apart so that searches collide. A failure means a request in
 // flight that is lost or answered twice.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NumberMap } from '../../../lib/base/number-map.ts';
 
@@ -12,9 +12,9 @@ const NUMBER = fc.oneof(
   fc.nat(40).map((n) => n * 2 ** 32),
 );
 
-it('a NumberMap behaves like a Map', () => {
+it('a NumberMap behaves like a Map', async () => {
   const commands = fc.array(fc.tuple(fc.constantFrom('set', 'delete'), NUMBER), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(commands, (list) => {
       const model = new Map<number, string>();
       const map = new NumberMap<string>();

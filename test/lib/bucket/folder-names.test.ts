@@ -3,16 +3,16 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { FolderBucket } from '../../../lib/bucket/folder-bucket.ts';
 import { SORT_BATCH_NAMES } from '../../../lib/bucket/limits.ts';
 import { packNames, unpackNames } from '../../../lib/bucket/packed-names.ts';
 import { namesOf } from '../../../server/archive/bucket-bytes.ts';
 
-it('unpacks the names that were packed', () => {
+it('unpacks the names that were packed', async () => {
   const name = fc.tuple(fc.nat(400), fc.string()).map(([count, end]) => 'a'.repeat(count) + end);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name), (names) => {
       expect([...unpackNames(packNames(names))]).toEqual(names);
     }),

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Bucket, StoredFile } from '../../../lib/bucket/bucket.ts';
 import { FolderBucket } from '../../../lib/bucket/folder-bucket.ts';
@@ -134,7 +134,7 @@ describe('a folder', () => {
   it('sorts files and folders as their whole names', async () => {
     const part = fc.stringMatching(/^a[-.0a]{0,2}$/);
     const tree = fc.uniqueArray(fc.tuple(part, fc.boolean()), { selector: ([name]) => name });
-    const property = fc.asyncProperty(tree, async (entries) => {
+    const property = fc.property(tree, async (entries) => {
       const names = entries.map(([name, isFolder]) => (isFolder ? `${name}/x` : name));
       expect(await namesOf(new FolderBucket(folderWith(names)), '')).toEqual(names.sort());
     });

@@ -36,7 +36,7 @@ const WITHOUT_KOFFI = `
   };`;
 
 async function run(program: string, address: string, options = {}, variables = {}) {
-  const flags = ['--no-warnings', '--import=./test/support/ts-loader.mjs', '--input-type=module'];
+  const flags = ['--no-warnings', '--input-type=module'];
   const LD_PRELOAD = compiled('network-folder', ['-shared', '-fPIC', '-ldl']);
   const env = { ...process.env, LD_PRELOAD, NETWORK_FOLDER: share, ...variables };
   const args = [...flags, '-e', program, address, JSON.stringify(options)];

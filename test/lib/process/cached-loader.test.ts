@@ -6,13 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { TS_LOADER_ARGS } from '../../support/server-process.ts';
 
 const LOADER = new URL('../../../lib/process/cached-loader.ts', import.meta.url);
 
 async function run(entry: string): Promise<string> {
   const code = `import("${LOADER}").then(({ loadCached }) => loadCached(process.argv[1]))`;
-  const args = [...TS_LOADER_ARGS, '-e', code, entry];
+  const args = ['-e', code, entry];
   return (await promisify(execFile)(process.execPath, args)).stdout.trim();
 }
 

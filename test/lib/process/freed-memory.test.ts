@@ -51,7 +51,7 @@ it.runIf(process.platform === 'linux')('returns what the allocator has kept', as
     returnFreedMemory(residentBytes());
     await until('a trim', () => process.memoryUsage.rss() < before - 150e6, 20_000);
     console.log(buffers.length);`;
-  const flags = ['--expose-gc', '--import=./test/support/ts-loader.mjs', '--input-type=module'];
+  const flags = ['--expose-gc', '--input-type=module'];
   expect(await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT })).toBe('4000\n');
 });
 

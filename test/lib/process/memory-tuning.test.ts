@@ -20,7 +20,7 @@ it.runIf(process.platform === 'linux')('returns freed buffers of a megabyte', as
     console.log(before - process.memoryUsage.rss(), buffers.length);`;
   const flags = [
     ...['--expose-gc', '--no-concurrent-array-buffer-sweeping'],
-    ...['--import=./test/support/ts-loader.mjs', '--input-type=module'],
+    '--input-type=module',
   ];
   const printed = await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT });
   expect(Number.parseInt(printed, 10)).toBeGreaterThan(150e6);
@@ -40,10 +40,7 @@ it('collects dead buffers while they are young, with much memory and without los
       [least, most] = [Math.min(least, bytes), Math.max(most, bytes)];
     }
     console.log(most - least, tag === cachedDataVersionTag());`;
-  const flags = [
-    '--no-concurrent-array-buffer-sweeping',
-    ...['--import=./test/support/ts-loader.mjs', '--input-type=module'],
-  ];
+  const flags = ['--no-concurrent-array-buffer-sweeping', '--input-type=module'];
   const printed = await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT });
   expect(Number.parseInt(printed, 10)).toBeLessThan(1.5 * YOUNG_BUFFER_BYTES);
   expect(printed).toContain('true');

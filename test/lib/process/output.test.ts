@@ -7,7 +7,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { TS_LOADER_ARGS } from '../../support/server-process.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ts-output-'));
@@ -34,7 +33,7 @@ function run(
   shell: string,
   command: readonly string[],
 ): { readonly status: number | null; readonly signal: string | null; readonly stderr: string } {
-  const args = [process.execPath, ...TS_LOADER_ARGS, ...command];
+  const args = [process.execPath, ...command];
   const { status, signal, stderr } = spawnSync('sh', ['-c', shell, join(directory, 'f'), ...args], {
     cwd: ROOT,
     encoding: 'utf8',

@@ -1,7 +1,6 @@
 // Goal: a request succeeds even if the server answers the TLS handshake before node:http has taken
 // the socket. Method: the client blocks until a server on another thread has answered. A failure
-// means that backups or the plugin fail on a busy machine. The race exists on Node.js 24, on which
-// CI runs slow files.
+// means that backups or the plugin fail on a busy machine.
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';

@@ -66,7 +66,7 @@ describe('repeating', () => {
       const wake = (left) => setTimeout(() => left > 0 && wake(left - 1), 100);
       wake(3);
       process.on('exit', () => console.log(runs));`;
-    const args = ['--import=./test/support/ts-loader.mjs', '--input-type=module', '-e', script];
+    const args = ['--input-type=module', '-e', script];
     const runs = Number(await mustRun(process.execPath, args, { cwd: ROOT }));
     expect(runs).toBeGreaterThanOrEqual(3);
     expect(runs).toBeLessThan(20);

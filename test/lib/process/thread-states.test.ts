@@ -4,7 +4,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
-const LOADER = new URL('../../support/ts-loader.mjs', import.meta.url).href;
 const MODULE = new URL('../../../lib/process/thread-states.ts', import.meta.url).href;
 
 /** The worker looks until it has seen the expected state ten times in a row. */
@@ -17,7 +16,7 @@ const program = (block: string, expected: boolean) => `
     Atomics.store(workerData, 0, 1);
     Atomics.notify(workerData, 0);
   })\`;
-  const worker = new Worker(\`import(${JSON.stringify(LOADER)}).then(() => \${look})\`, {
+  const worker = new Worker(look, {
     eval: true, workerData: done, execArgv: [],
   });
   worker.once('online', () => { ${block}; process.exit(0); });`;

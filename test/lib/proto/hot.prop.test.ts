@@ -1,7 +1,7 @@
 // Goal: the hand-written codecs and the generated ones are the same codec. Method: random parts
 // through both, bytes compared. A failure means that a fast path sends or stores something else
 // than the plain one would.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encodeEvent, encodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import {
@@ -42,8 +42,8 @@ const header = fc.record({
   raftTerm: revision,
 });
 
-it('writes stored keys', () => {
-  fc.assert(
+it('writes stored keys', async () => {
+  await fc.assert(
     fc.property(keyValue, (kv) => {
       const { key, createRevision, modRevision, version, value, lease } = kv;
       expect(encodeKeyValueParts(key, createRevision, modRevision, version, value, lease)).toEqual(
@@ -53,9 +53,9 @@ it('writes stored keys', () => {
   );
 });
 
-it('wraps an encoded request', () => {
+it('wraps an encoded request', async () => {
   const origin = fc.record({ id: unsignedId, username: fc.string(), authRevision: revision });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, origin, (key, from) => {
       const put = createPutRequest({ key, prevKv: true });
       const raw = encodePutRequest(put);
@@ -92,13 +92,13 @@ it('takes the id of a v2 request when there is no header', () => {
   expect([envelope.idHigh, envelope.idLow, envelope.field]).toEqual([1, 2, 0]);
 });
 
-it('writes events', () => {
+it('writes events', async () => {
   const event = fc.record({
     type: fc.constantFrom(0, 1),
     kv: keyValue,
     prevKv: fc.option(keyValue, { nil: undefined }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       header,
       fc.array(event),

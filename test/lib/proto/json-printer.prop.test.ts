@@ -1,7 +1,7 @@
 // Goal: answers in JSON are what etcd's gateway prints, and no message is lost on the way there and
 // back. Method: examples; random messages printed and read again, whole and in parts. A failure
 // means that a script reads something else than what is stored.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createKeyValue, encodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import * as rpc from '../../../lib/proto/gen/rpc.ts';
@@ -64,10 +64,10 @@ describe('an answer', () => {
     );
   });
 
-  it('is read back as it was', () => {
+  it('is read back as it was', async () => {
     const reader = new JsonReader();
     const type = jsonMessage('KeyValue');
-    fc.assert(
+    await fc.assert(
       fc.property(keyValue, (value) => {
         const bytes = encodeKeyValue(value);
         const text = printMessage(type, bytes);

@@ -1,7 +1,7 @@
 // Goal: what is written is read back, and bytes of others never do harm. Method: random messages
 // through encode and decode; random and damaged bytes into every decoder, which may answer or throw
 // DecodeError, nothing else. A failure means lost data, or a member that one packet can stop.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as auth from '../../../lib/proto/gen/auth.ts';
 import * as etcdserver from '../../../lib/proto/gen/etcdserver.ts';
@@ -111,8 +111,8 @@ const message: fc.Arbitrary<raft.Message> = fc.record({
 });
 
 describe('round trip', () => {
-  it('of transactions', () => {
-    fc.assert(
+  it('of transactions', async () => {
+    await fc.assert(
       fc.property(txn, (m) => {
         const encoded = rpc.encodeTxnRequest(m);
         expect(rpc.decodeTxnRequest(encoded)).toEqual(m);
@@ -121,15 +121,15 @@ describe('round trip', () => {
     );
   });
 
-  it('of raft messages', () => {
-    fc.assert(
+  it('of raft messages', async () => {
+    await fc.assert(
       fc.property(message, (m) => {
         expect(raft.decodeMessage(raft.encodeMessage(m))).toEqual(m);
       }),
     );
   });
 
-  it('of texts, lists and numbers', () => {
+  it('of texts, lists and numbers', async () => {
     const status: fc.Arbitrary<rpc.StatusResponse> = fc.record({
       header: fc.option(
         fc.record({ clusterId: unsignedId, memberId: unsignedId, revision: count, raftTerm: term }),
@@ -150,15 +150,15 @@ describe('round trip', () => {
         nil: undefined,
       }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(status, (m) => {
         expect(rpc.decodeStatusResponse(rpc.encodeStatusResponse(m))).toEqual(m);
       }),
     );
   });
 
-  it('inside a larger buffer, at an offset', () => {
-    fc.assert(
+  it('inside a larger buffer, at an offset', async () => {
+    await fc.assert(
       fc.property(putRequest, fc.nat(20), (m, offset) => {
         const out = new Uint8Array(rpc.sizePutRequest(m) + offset + 3);
         const end = rpc.writePutRequest(m, out, offset);
@@ -170,9 +170,9 @@ describe('round trip', () => {
 });
 
 describe('hostile bytes', () => {
-  it('end in a message or in a DecodeError', () => {
+  it('end in a message or in a DecodeError', async () => {
     expect(decoders.length).toBeGreaterThan(100);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...decoders),
         fc.uint8Array({ maxLength: 80 }),
@@ -182,8 +182,8 @@ describe('hostile bytes', () => {
     );
   });
 
-  it('may be a damaged message', () => {
-    fc.assert(
+  it('may be a damaged message', async () => {
+    await fc.assert(
       fc.property(txn, fc.nat(), fc.nat(255), fc.nat(), (m, position, byte, cut) => {
         const damaged = rpc.encodeTxnRequest(m).slice();
         if (damaged.length === 0) return;

@@ -97,7 +97,7 @@ export class Trial {
   run(minutes: number, isDone: () => boolean = () => false): boolean {
     const { world } = this;
     const endMs = world.nowMs + minutes * MINUTE_MS;
-    for (let idleRounds = 0; world.nowMs < endMs; ) {
+    for (let idleRounds = 0; world.nowMs < endMs;) {
       const idleMs = (this.isSettled() ? 25 : idleRounds < 8 ? 1 : 4) * MINUTE_MS;
       const stepMs = Math.min(idleRounds < 2 ? ROUND_MS : idleMs, endMs - world.nowMs);
       world.pass(stepMs);

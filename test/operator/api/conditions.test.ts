@@ -1,7 +1,7 @@
 // Goal: condition times tell when a status changed, names are unique, fingerprints do not depend on
 // order. Method: examples and properties. A failure would make `kubectl wait` and alerts lie, Pods
 // roll for nothing, or names collide.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { mergeConditions } from '../../../operator/api/conditions.ts';
 import { fingerprint, shortSuffix } from '../../../operator/api/hash.ts';
@@ -26,8 +26,8 @@ it('keeps the time of a condition until its status changes', () => {
   expect(third[0]?.lastTransitionTime).toBe('1970-01-01T02:30:00Z');
 });
 
-it('fingerprints content, not the order of keys', () => {
-  fc.assert(
+it('fingerprints content, not the order of keys', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
       const turned = Object.fromEntries(Object.entries(value).reverse());
       expect(fingerprint(turned)).toBe(fingerprint(value));

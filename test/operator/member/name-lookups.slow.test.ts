@@ -3,7 +3,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { ROOT } from '../../support/paths.ts';
 import { mustRun } from '../../support/run.ts';
 
 const hasNamespaces = spawnSync('unshare', ['--net', '--mount', 'true']).status === 0;
@@ -11,9 +10,8 @@ const hasNamespaces = spawnSync('unshare', ['--net', '--mount', 'true']).status 
 it.skipIf(!hasNamespaces)(
   'silent names do not hold up other lookups',
   async () => {
-    const loader = ['--import', join(ROOT, 'test/support/ts-loader.mjs')];
     const program = join(import.meta.dirname, 'silent-names.ts');
-    const args = ['--net', '--mount', process.execPath, ...loader, program];
+    const args = ['--net', '--mount', process.execPath, program];
     expect(JSON.parse(await mustRun('unshare', args, { timeoutMs: 60_000 }))).toEqual({
       silent: ['EAI_AGAIN'],
       searched: [{ address: '10.0.0.1', family: 4 }],

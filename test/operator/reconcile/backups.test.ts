@@ -2,7 +2,7 @@
 // schedule keeps is what its numbers say, and it deletes nothing that is not its own. Method: the
 // planner in a small world of Pods that succeed, fail and vanish, with the clock put forward, and
 // properties over random times. A failure means a backup that is missing when it is needed.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { EtcdBackup, EtcdBackupSchedule } from '../../../operator/api/etcd-backup.ts';
 import type { EtcdCluster } from '../../../operator/api/etcd-cluster.ts';
@@ -292,9 +292,9 @@ describe('an EtcdBackup', () => {
     expect(world.phaseOf('one')).toBe('Succeeded');
   });
 
-  it('ends whenever Pods fail or vanish and operators die', () => {
+  it('ends whenever Pods fail or vanish and operators die', async () => {
     const event = fc.constantFrom('die', 'succeed', 'fail', 'vanish', 'wait');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 40 }), (history) => {
         const world = new World();
         world.addBackup('one');
@@ -422,8 +422,8 @@ describe('what is kept', () => {
     monthly: count,
   });
 
-  it('is at most what the numbers add up to, with the latest always', () => {
-    fc.assert(
+  it('is at most what the numbers add up to, with the latest always', async () => {
+    await fc.assert(
       fc.property(times, rule, (all, numbers) => {
         const kept = keptTimes(all, numbers);
         const sum = Object.values(numbers).reduce((total, each) => total + each, 0);
@@ -434,8 +434,8 @@ describe('what is kept', () => {
     );
   });
 
-  it('stays kept when it is asked again, and older ones go first when time goes on', () => {
-    fc.assert(
+  it('stays kept when it is asked again, and older ones go first when time goes on', async () => {
+    await fc.assert(
       fc.property(times, rule, (all, numbers) => {
         const kept = keptTimes(all, numbers);
         expect(keptTimes([...kept], numbers)).toEqual(kept);

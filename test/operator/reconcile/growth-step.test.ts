@@ -1,7 +1,7 @@
 // Goal: storage grows far enough and never too far. Method: the function that decides about the
 // next step, by example at each edge, and followed to its end for any sizes. A failure would
 // restart members too often, let a database outgrow its disk, or cost money that nobody agreed to.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatBytes, parseQuantity, quantityOf } from '../../../operator/api/quantity.ts';
 import { nextGrowth, type Room } from '../../../operator/reconcile/view/growth-step.ts';
@@ -39,9 +39,9 @@ it.each([
   expect(nextGrowth(from)).toEqual(step);
 });
 
-it('comes to the limit in few steps, and no quota outgrows its volume', () => {
+it('comes to the limit in few steps, and no quota outgrows its volume', async () => {
   const size = fc.integer({ min: 1, max: 2 ** 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(size, size, size, (quotaBytes, sizeBytes, more) => {
       const limitBytes = sizeBytes + more;
       let now: Room = { quotaBytes, sizeBytes, volumeBytes: sizeBytes, limitBytes };
@@ -65,11 +65,11 @@ it('comes to the limit in few steps, and no quota outgrows its volume', () => {
   );
 });
 
-it('a size is written as a quantity without loss', () => {
+it('a size is written as a quantity without loss', async () => {
   expect([0, 1, 1536, 6 * GIB, 2 ** 50].map(quantityOf)).toEqual(['0', '1', '1536', '6Gi', '1Pi']);
   expect(quantityOf(1.5 * GIB)).toBe('1536Mi');
   expect(formatBytes(1.5 * GIB)).toBe('1.5Gi');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(Number.MAX_SAFE_INTEGER), (bytes) => {
       expect(parseQuantity(quantityOf(bytes))).toBe(bytes);
     }),

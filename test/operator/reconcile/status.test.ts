@@ -1,11 +1,11 @@
 // Goal: a converged cluster is quiet. Method: the function that decides whether a figure has
 // changed, with properties. A failure would write to the API server for ever.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { steady } from '../../../operator/reconcile/status/status.ts';
 
-it('publishes a figure in steps, and keeps it while it hovers', () => {
-  fc.assert(
+it('publishes a figure in steps, and keeps it while it hovers', async () => {
+  await fc.assert(
     fc.property(fc.nat(1e12), fc.constantFrom(1_000, 16_777_216), (real, step) => {
       const published = steady(undefined, real, step);
       expect(published % step).toBe(0);

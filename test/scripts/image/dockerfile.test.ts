@@ -4,10 +4,10 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { NODE_MAJOR } from '../../../lib/process/limits.ts';
 import { POD_SECURITY } from '../../../operator/specs/security.ts';
 import { DEBIAN_SUITE } from '../../../scripts/image/debian-packages.ts';
 import { imageConfig, SECOND_NS, USER_ID } from '../../../scripts/image/image-config.ts';
-import { NODE_MAJOR } from '../../../scripts/image/node-binary.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const text = readFileSync(join(ROOT, 'Dockerfile'), 'utf8');

@@ -10,7 +10,6 @@ import { freePorts } from '../../support/free-ports.ts';
 import { ROOT } from '../../support/paths.ts';
 import { PROGRAMS } from '../../support/programs.ts';
 import { run } from '../../support/run.ts';
-import { TS_LOADER_ARGS } from '../../support/server-process.ts';
 
 const TLS = `${ROOT}/test/fixtures/tls`;
 const listen = (url: string) => ['--listen-client-urls', url, `--advertise-client-urls=${url}`];
@@ -48,7 +47,7 @@ async function start(flags: readonly string[], variables: Record<string, string>
   // Testcontainers waits for this text.
   await expect.poll(() => log).toContain('"status":"SERVING"');
   const check = async () => {
-    const script = [process.execPath, ...TS_LOADER_ARGS, `${ROOT}/scripts/image/healthcheck.ts`];
+    const script = [process.execPath, `${ROOT}/scripts/image/healthcheck.ts`];
     const { code, stdout } = await run('nsenter', ['-m', `-t${member.pid}`, ...script]);
     return `${code} ${stdout}`;
   };

@@ -43,8 +43,8 @@ describe('productionPackages', () => {
     const has = (name: string): boolean =>
       paths.includes(`/opt/etcd-ts/node_modules/${name}/package.json`);
     expect(Object.keys(manifest.dependencies).filter((name) => !has(name))).toEqual([]);
-    // The gRPC and Kubernetes clients need these two.
-    const shared = ['protobufjs', 'tar-stream'];
+    // The Kubernetes client needs this one.
+    const shared = ['tar-stream'];
     expect(Object.keys(manifest.devDependencies).filter(has)).toEqual(shared);
     expect(paths.filter((path) => path.endsWith('.node'))).toEqual([
       // npm installs only the binary of this machine.

@@ -1,7 +1,7 @@
 // Goal: alarms are raised, lowered and remembered as in etcd. Method: a store over a backend in
 // memory, and worked examples of the stored bytes. A failure means a full member that takes
 // writes, or one that never takes them again.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import {
@@ -55,8 +55,8 @@ describe('stored alarms', () => {
     expect([...encodeAlarm({ memberId: 0n, alarm: 1 })]).toEqual([0x10, 0x01]);
   });
 
-  it('are read back', () => {
-    fc.assert(
+  it('are read back', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.nat(200), (memberId, alarm) => {
         const bytes = encodeAlarm({ memberId, alarm });
         expect(decodeAlarm(bytes)).toEqual({ memberId, alarm });

@@ -1,7 +1,7 @@
 // Goal: an entry's bytes become the command they say, whatever the order of fields, with fields of
 // later versions, and malformed ones an error. Method: encoded requests of the generated code, and
 // bytes made by hand. A failure means a member that stops or differs on an entry that etcd applies.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { createRequest, encodeRequest } from '../../../lib/proto/gen/etcdserver.ts';
@@ -117,8 +117,8 @@ describe('bad bytes', () => {
     expect(() => decodeCommand(Uint8Array.from(bytes))).toThrow(DecodeError);
   });
 
-  it('never fail otherwise', () => {
-    fc.assert(
+  it('never fail otherwise', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         try {
           decodeCommand(bytes);

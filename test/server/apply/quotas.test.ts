@@ -40,7 +40,7 @@ it.each([1, 2, 3])('counts exactly while nested prefixes are half measured, seed
   const { quotas } = world.applier.tenants;
   const key = () => `k${prng.below(3000)}`;
   const inSteps = (command) => {
-    for (const job = world.applier.inSteps(command, true); !job.step(); );
+    for (const job = world.applier.inSteps(command, true); !job.step(););
   };
   world.done({ kind: 'leaseGrant', request: { id: 1n, ttl: 10 } });
   for (let i = 0; i < 3000; i++)

@@ -2,7 +2,7 @@
 // random keys and values with many equal ones, sorted in steps of random size, beside Array.sort. A
 // failure means lists in the wrong order.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import { prefixNumber, RowSort } from '../../../server/apply/row-sort.ts';
@@ -23,9 +23,9 @@ function rowsOf(count: number): number[] {
 }
 
 describe('a sort in steps', () => {
-  it('by numbers', () => {
+  it('by numbers', async () => {
     const numbers = fc.array(fc.oneof(fc.nat(5), fc.maxSafeNat()), { maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, sign, budget, (keys, direction, maxRows) => {
         const sort = new RowSort(Float64Array.from(keys), keys.length, direction);
         const expected = rowsOf(keys.length).sort(
@@ -36,7 +36,7 @@ describe('a sort in steps', () => {
     );
   });
 
-  it('by values', () => {
+  it('by values', async () => {
     const byte = fc.constantFrom(0, 1, 255);
     const value = fc.oneof(
       fc.array(byte, { maxLength: 3 }),
@@ -46,7 +46,7 @@ describe('a sort in steps', () => {
       value.map((bytes) => Uint8Array.from(bytes)),
       { maxLength: 200 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(values, sign, budget, (all, direction, maxRows) => {
         const sort = new RowSort(Float64Array.from(all, prefixNumber), all.length, direction, all);
         const at = (row: number): Uint8Array => all[row] ?? new Uint8Array(0);
@@ -56,9 +56,9 @@ describe('a sort in steps', () => {
     );
   });
 
-  it('gives its first rows to who asks for no more', () => {
+  it('gives its first rows to who asks for no more', async () => {
     const numbers = fc.array(fc.nat(9), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, sign, budget, fc.nat(220), (all, direction, maxRows, limit) => {
         const keys = Float64Array.from(all);
         const whole = sorted(new RowSort(keys, all.length, direction), maxRows);

@@ -45,7 +45,7 @@ it('reads or deletes one interval a step', () => {
   const liveBefore = store.index.liveCount;
   const visited = (): number =>
     liveBefore - store.index.liveCount + store.stats.cacheHits + store.stats.cacheMisses;
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const before = visited();
     isDone = steps.next().done === true;
     expect(visited() - before).toBeLessThanOrEqual(DELETE_SLICE_KEYS);

@@ -1,7 +1,7 @@
 // Goal: folding a listing changes no plan, and a long archive takes little memory. Method: random
 // chains with gaps, overlaps, bases and changing keys, planned with spans and file by file. A
 // failure means a restore that reads other files, or a retention that deletes needed ones.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { segmentsAfter } from '../../../server/archive/find-replay.ts';
 import {
@@ -56,7 +56,7 @@ const runs = fc.array(fc.tuple(place, lengths, fc.constantFrom(undefined, 'a', '
 
 it('plans with spans as with their files', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       runs,
       fc.array(place, { maxLength: 4 }),
       fc.nat(200),

@@ -1,7 +1,7 @@
 // Goal: users and roles are stored as etcd stores them, and read whatever bytes there are. Method:
 // worked examples and random records. A failure means members whose stores differ, or users that
 // are gone after a takeover.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
@@ -42,17 +42,21 @@ describe('stored users and roles', () => {
     );
   });
 
-  it('are read back', () => {
-    fc.assert(fc.property(user, (one) => void expect(decodeUser(encodeUser(one))).toEqual(one)));
-    fc.assert(fc.property(role, (one) => void expect(decodeRole(encodeRole(one))).toEqual(one)));
+  it('are read back', async () => {
+    await fc.assert(
+      fc.property(user, (one) => void expect(decodeUser(encodeUser(one))).toEqual(one)),
+    );
+    await fc.assert(
+      fc.property(role, (one) => void expect(decodeRole(encodeRole(one))).toEqual(one)),
+    );
   });
 
   it('may name a role that is not UTF-8', () => {
     expect(decodeUser(new Uint8Array([0x1a, 0x01, 0xff])).roles).toEqual(['\ufffd']);
   });
 
-  it('are read or refused, whatever the bytes', () => {
-    fc.assert(
+  it('are read or refused, whatever the bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (stored) => {
         for (const decode of [decodeUser, decodeRole]) {
           try {

@@ -2,7 +2,7 @@
 // Method: random intervals over few letters; the model asks for every single key of a small world,
 // and etcd's rules for odd ranges are written out. A failure means that somebody reads or writes
 // what they must not, or is kept from what they may.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { type KeyRange, KeyRanges } from '../../../server/auth/key-ranges.ts';
@@ -41,8 +41,8 @@ function covers(granted: readonly KeyRange[], asked: KeyRange): boolean {
 }
 
 describe('granted ranges', () => {
-  it('cover what their union covers', () => {
-    fc.assert(
+  it('cover what their union covers', async () => {
+    await fc.assert(
       fc.property(fc.array(range, { maxLength: 8 }), range, (granted, asked) => {
         const ranges = new KeyRanges(granted);
         expect(ranges.covers(asked.key, asked.rangeEnd)).toBe(covers(granted, asked));
@@ -51,9 +51,9 @@ describe('granted ranges', () => {
     );
   });
 
-  it('are the same when some of them are shared', () => {
+  it('are the same when some of them are shared', async () => {
     const some = fc.array(range, { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(some, fc.array(some, { maxLength: 3 }), range, (own, others, asked) => {
         const ranges = new KeyRanges(
           own,

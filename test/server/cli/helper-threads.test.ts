@@ -43,6 +43,6 @@ it.runIf(mayLower)('lowers the threads of V8 and RocksDB', async () => {
   expect(await loweredThreads([])).toEqual([...Array(5).fill('V8'), ...ROCKSDB]);
 });
 
-it.runIf(mayLower)("leaves V8's threads alone when their number is set", async () => {
-  expect(await loweredThreads(['--v8-pool-size=1'])).toEqual([...ROCKSDB]);
+it.runIf(mayLower)("lowers none of libuv's threads when V8 has fewer", async () => {
+  expect(await loweredThreads(['--v8-pool-size=1'])).toEqual(['V8', 'V8', ...ROCKSDB]);
 });

@@ -2,7 +2,7 @@
 // through symlinks, and say what to do when there is nothing built. Method: copies of them in a
 // temporary tree with stand-in entries. A failure means that supervisors signal a shell instead of
 // the server, or that a linked command does not start.
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import {
   cpSync,
   mkdirSync,
@@ -72,18 +72,9 @@ describe.each(Object.entries(ENTRIES))('bin/%s', (name, entry) => {
     });
   });
 
-  it('says what to do when nothing is built and node runs no TypeScript', () => {
-    const oldNode = join(root, 'old-node');
-    writeFileSync(oldNode, '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-    const env = { PATH: process.env['PATH'] ?? '', ETCD_TS_NODE: oldNode };
-    const { status, stderr } = spawnSync(join(root, 'bin', name), [], { env, encoding: 'utf8' });
-    expect(status).toBe(1);
-    expect(stderr).toBe(`${name} is not built yet: run 'npm run build' in ${root}\n`);
-  });
-
-  it('runs the sources when nothing is built and node can', () => {
+  it('runs the sources when nothing is built', () => {
     const newNode = join(root, 'new-node');
-    writeFileSync(newNode, '#!/bin/sh\n[ "$1" = -e ] && exit 0\nprintf "[\\"%s\\"]" "$*"\n', {
+    writeFileSync(newNode, '#!/bin/sh\nprintf "[\\"%s\\"]" "$*"\n', {
       mode: 0o755,
     });
     const ran = run(join(root, 'bin', name), ['x'], { ETCD_TS_NODE: newNode });

@@ -12,7 +12,6 @@ import { describe, expect, it } from 'vitest';
 import { PROGRAMS } from '../../support/programs.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
-const LOADER = pathToFileURL(resolve(ROOT, 'test/support/ts-loader.mjs')).href;
 const SIGNALS = pathToFileURL(resolve(ROOT, 'server/host/signals.ts')).href;
 
 interface Ended {
@@ -124,7 +123,7 @@ stopOnSignal(logger, () => new Promise((done) => {
 setInterval(() => {}, 1000);
 say('ready');
 `;
-      const args = ['--import', LOADER, '--input-type=module', '-e', script];
+      const args = ['--input-type=module', '-e', script];
       const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
       let output = '';
       child.stdout.on('data', (part) => {

@@ -2,7 +2,7 @@
 // their limits, with and without a quorum, and a bystander's requests are timed on a simulated
 // clock. Honest readers share a slow link. A failure means a request that waits for somebody else's
 // client, a reader that is taken for stalled, or memory that leaks.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Crowd as SlowClients } from '../../../lib/base/crowd.ts';
 import { SendQueue } from '../../../server/http2/send-queue.ts';
@@ -26,7 +26,7 @@ const scenes = fc.record({
 
 it('serves a bystander in time, within its memory', () =>
   fc.assert(
-    fc.asyncProperty(scenes, (scene) => play(new SimServer(), scene)),
+    fc.property(scenes, (scene) => play(new SimServer(), scene)),
     { numRuns: Number(process.env['SCENES'] ?? 6), endOnFailure: true },
   ));
 
@@ -44,7 +44,7 @@ const scenesWithReaders = fc.record({
 
 it('serves every client that keeps reading, over a link that they saturate', () =>
   fc.assert(
-    fc.asyncProperty(scenesWithReaders, (scene) => play(new SimServer(), scene)),
+    fc.property(scenesWithReaders, (scene) => play(new SimServer(), scene)),
     { numRuns: Number(process.env['SCENES'] ?? 2), endOnFailure: true },
   ));
 

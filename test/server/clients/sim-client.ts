@@ -149,7 +149,7 @@ export class SimClient {
 
   /** Reads at most this many bytes from the socket, and returns how many it got. */
   receive(bytesMax: number): number {
-    for (let readBytes = 0; ; ) {
+    for (let readBytes = 0; ;) {
       const part = this.socket.read(bytesMax - readBytes);
       if (part === undefined) return readBytes;
       readBytes += part.length;
@@ -172,7 +172,7 @@ export class SimClient {
       this.#output.push(frame(FrameType.windowUpdate, 0, call.id, uint32(call.owedBytes)));
       call.owedBytes = 0;
     }
-    for (let sentBytes = 0; ; ) {
+    for (let sentBytes = 0; ;) {
       const windowBytes = Math.min(this.#window, this.#streamWindow + call.sendCredit);
       const size = Math.min(call.unsent.length, windowBytes, FRAME_BYTES, bytesMax - sentBytes);
       if (size <= 0) return sentBytes;

@@ -27,7 +27,7 @@ export class SimLink {
   /** Delivers the bytes of this much time, to the clients in turn. */
   carry(spanMs: number): void {
     this.#creditBytes = Math.min(this.#creditBytes, 0) + this.#bytesPerMs * spanMs;
-    for (let idleCount = 0; this.#creditBytes > 0 && idleCount < this.#users.length; ) {
+    for (let idleCount = 0; this.#creditBytes > 0 && idleCount < this.#users.length;) {
       const { client, burstBytes } = this.#users[this.#turn++ % this.#users.length];
       const readBytes = client.receive(burstBytes);
       this.#creditBytes -= readBytes;

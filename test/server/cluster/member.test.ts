@@ -1,7 +1,7 @@
 // Goal: member records are Go's bytes and ids keep all their bits. Method: exact texts, round trips
 // of random members, damaged records. A failure means diverging log entries, or a member under
 // another id after a restart.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { goJsonString, JsonFormatError, parseJson } from '../../../lib/base/json.ts';
@@ -54,7 +54,7 @@ describe('member JSON', () => {
     );
   });
 
-  it('is read back, with all bits of the id', () => {
+  it('is read back, with all bits of the id', async () => {
     const member: fc.Arbitrary<Member> = fc.record({
       id: fc.bigInt(0n, 2n ** 64n - 1n),
       peerUrls: fc.array(fc.string({ unit: 'grapheme' })),
@@ -62,7 +62,7 @@ describe('member JSON', () => {
       name: fc.string({ unit: 'binary' }).map((text) => text.replace(/\p{Surrogate}/gu, '')),
       clientUrls: fc.array(fc.string()),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(member, (m) => {
         expect(parseMember(memberJson(m))).toEqual(m);
         expect(parseMembers(`[${memberJson(m)},${memberJson(MEMBER)}]`)).toEqual([m, MEMBER]);

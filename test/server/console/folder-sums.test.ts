@@ -1,5 +1,5 @@
 // The descent stops at the prefix that names the weight, and the rows still add up.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { FolderSums } from '../../../server/console/folder-sums.ts';
 
@@ -42,7 +42,7 @@ it('keeps a prefix whose children would fall behind another row', () => {
   expect(expanded({ ...many(84, (i) => `/r/${i % 6}/${i}`), '/s/1': 16 })).toEqual([]);
 });
 
-it('has exact rows, and loses none for a lower limit', () => {
+it('has exact rows, and loses none for a lower limit', async () => {
   const key = fc.array(fc.constantFrom(...'abcdefg'), { minLength: 1, maxLength: 3 });
   const weight = fc.nat(12).map((power) => 3 ** power);
   const keys = fc.dictionary(
@@ -60,5 +60,5 @@ it('has exact rows, and loses none for a lower limit', () => {
     if (rows.length > 0) expect(rows.reduce((all, [, sum]) => all + sum, 0)).toBe(sumOf('/'));
     expect(expanded(weights, 1)).toEqual(rows.slice(0, 1));
   };
-  fc.assert(fc.property(keys, check), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(keys, check), { seed: 1, numRuns: 300 });
 });

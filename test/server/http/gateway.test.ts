@@ -464,6 +464,12 @@ describe('a WebSocket', () => {
     const answer = await post('/v3/kv/put', body, wishes);
     expect(answer).toMatchObject({ status: 200, body: PRINTED });
   });
+
+  it('is not opened by a request with a body', async () => {
+    const wishes = { connection: 'Upgrade', upgrade: 'websocket' };
+    const answer = await post('/v3/kv/put', JSON.stringify({ value: 'A'.repeat(1 << 20) }), wishes);
+    expect(answer).toMatchObject({ status: 200, body: PRINTED });
+  });
 });
 
 describe('the gate', () => {

@@ -3,7 +3,7 @@
 // changes the initial window and takes output in a random order; then everything is granted. A
 // failure means broken bodies or a peer that ends the connection.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { concatBytes } from '../../../lib/base/bytes.ts';
 import { Flag, FrameType } from '../../../server/http2/frames.ts';
@@ -150,8 +150,8 @@ class Books {
   }
 }
 
-it('sends every byte once, in order and within the windows', () => {
-  fc.assert(
+it('sends every byte once, in order and within the windows', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const books = new Books();
       for (const next of steps) books.apply(next);
@@ -175,8 +175,8 @@ it('sends every byte once, in order and within the windows', () => {
   );
 });
 
-it('gives every received byte back, so that a long body never stops', () => {
-  fc.assert(
+it('gives every received byte back, so that a long body never stops', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 5000 }), { minLength: 50, maxLength: 100 }),
       (sizes) => {

@@ -3,7 +3,7 @@
 // random bytes after the preface; the same bytes whole and in random pieces. A failure means a
 // crash by remote control, or behaviour that depends on the network's packets.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { concatBytes } from '../../../lib/base/bytes.ts';
 import { CLIENT_PREFACE, FrameType } from '../../../server/http2/frames.ts';
@@ -124,8 +124,8 @@ function check(peer: Peer): void {
 
 const opening = concatBytes([CLIENT_PREFACE, frame(FrameType.settings, 0, 0)]);
 
-it('survives random frames and means the same however they are cut', () => {
-  fc.assert(
+it('survives random frames and means the same however they are cut', async () => {
+  await fc.assert(
     fc.property(
       fc.array(anyFrame, { maxLength: 40 }),
       fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 20 }),
@@ -143,8 +143,8 @@ it('survives random frames and means the same however they are cut', () => {
   );
 });
 
-it('survives random bytes', () => {
-  fc.assert(
+it('survives random bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.boolean(), (bytes, isOpened) => {
       const { peer } = run(isOpened ? concatBytes([opening, bytes]) : bytes, [7]);
       check(peer);

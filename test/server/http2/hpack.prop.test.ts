@@ -3,7 +3,7 @@
 // table size changes on the way; random blocks into a lone decoder. A failure means garbled headers
 // or a crash on hostile input.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HpackDecoder } from '../../../server/http2/hpack-decoder.ts';
 import { HpackEncoder } from '../../../server/http2/hpack-encoder.ts';
@@ -26,8 +26,8 @@ const value = fc.oneof(
 const list: fc.Arbitrary<HeaderField[]> = fc.array(fc.tuple(name, value), { maxLength: 8 });
 
 describe('HPACK', () => {
-  it('round-trips Huffman strings of any octets', () => {
-    fc.assert(
+  it('round-trips Huffman strings of any octets', async () => {
+    await fc.assert(
       fc.property(latin1, (text) => {
         const buffer = new Uint8Array(huffmanBytes(text));
         expect(writeHuffman(buffer, 0, text)).toBe(buffer.length);
@@ -36,12 +36,12 @@ describe('HPACK', () => {
     );
   });
 
-  it('round-trips sequences of lists under changing table sizes', () => {
+  it('round-trips sequences of lists under changing table sizes', async () => {
     const step = fc.oneof(
       { weight: 5, arbitrary: fc.record({ list: fc.nat(5) }) },
       { weight: 1, arbitrary: fc.record({ tableBytes: fc.nat(6000) }) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(list, { minLength: 6, maxLength: 6 }),
         fc.array(step, { maxLength: 60 }),
@@ -101,8 +101,8 @@ describe('HPACK', () => {
     expect((encoder.encode(fields)[0] as number) & 0xf0).toBe(0x10);
   });
 
-  it('decodes random bytes without throwing and within the list limit', () => {
-    fc.assert(
+  it('decodes random bytes without throwing and within the list limit', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 10 }), (blocks) => {
         const decoder = new HpackDecoder(4096, 2000);
         for (const block of blocks) {

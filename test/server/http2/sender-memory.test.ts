@@ -32,7 +32,7 @@ it('forgets the pieces that were taken', () => {
   const before = memoryBytes();
   connection.receive(CLIENT_PREFACE);
   connection.receive(client.output.take() ?? expect.unreachable());
-  for (let taken = 0; taken < 50 * MIB; ) {
+  for (let taken = 0; taken < 50 * MIB;) {
     taken += connection.takeOutput()?.length ?? expect.unreachable();
   }
   expect(memoryBytes() - before).toBeLessThan(10 * MIB);

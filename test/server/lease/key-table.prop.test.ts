@@ -2,7 +2,7 @@
 // random attaching, detaching and revoking against plain maps, with few keys (collisions of
 // meaning) and many (growing, squeezing, chains). A failure means keys that outlive their lease, or
 // vanish with a foreign one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { compareBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { KeyTable } from '../../../server/lease/key-table.ts';
@@ -34,8 +34,8 @@ function check(
   });
 }
 
-it('agrees with plain maps', () => {
-  fc.assert(
+it('agrees with plain maps', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const table = new KeyTable();
       const leases = Array.from({ length: LEASES }, (_, i) => createLease(BigInt(i + 1), 60, 0, 0));

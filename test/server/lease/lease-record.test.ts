@@ -1,6 +1,6 @@
 // Goal: stored leases are what Go's tools and members store. Method: the worked bytes, random
 // leases and damaged records. A failure means leases lost or mistaken on restart.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeLeaseRecord,
@@ -21,9 +21,9 @@ describe('lease records', () => {
     );
   });
 
-  it('are read back', () => {
+  it('are read back', async () => {
     const id = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).filter((value) => value !== 0n);
-    fc.assert(
+    await fc.assert(
       fc.property(
         id,
         fc.nat(9_000_000_000),

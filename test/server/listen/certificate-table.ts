@@ -73,9 +73,8 @@ const NETSCAPE_SERVER: Shape = { more: [['2.16.840.1.113730.1.1', '03020640']] }
 const NETSCAPE_CA: Shape = { more: [['2.16.840.1.113730.1.1', '03020204']] };
 const SIGNING_LEAF: Shape = { ...NO_CONSTRAINTS, usages: ['digitalSignature', 'keyCertSign'] };
 const SAME: Shape = { name: 'same', hasKeyIds: false };
-/** Node.js 24 raised OpenSSL's security level. */
-const SHORT_KEYS: readonly [Roles, RegExp] =
-  Number.parseInt(process.versions.node, 10) >= 24 ? ['none', /too (small|short)/] : ['both', /^$/];
+/** OpenSSL's security level refuses them. */
+const SHORT_KEYS: readonly [Roles, RegExp] = ['none', /too (small|short)/];
 /** The name under which servers are called. */
 export const HOST = 'member.etcd.test';
 

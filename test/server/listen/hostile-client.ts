@@ -127,7 +127,7 @@ export class HostileClient {
   /** One turn in which the server reads as many of these frames as one read brings. */
   flood(make: () => Uint8Array): void {
     const frames: Uint8Array[] = [];
-    for (let sizeBytes = 0; sizeBytes < READ_BYTES; ) {
+    for (let sizeBytes = 0; sizeBytes < READ_BYTES;) {
       const next = make();
       frames.push(next);
       sizeBytes += next.length;

@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client, type ClientDuplexStream, credentials, status } from '@grpc/grpc-js';
 import { afterEach, expect, test } from 'vitest';
+import { withoutAddressInSni } from '../../../client/server-name.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { FrameType } from '../../../server/http2/frames.ts';
@@ -70,7 +71,7 @@ async function start(options: Partial<GrpcServerOptions> = {}): Promise<LossyRig
 }
 
 function connectTo(proxy: LossyProxy): Client {
-  const secure = credentials.createSsl(readFileSync(join(FIXTURES, 'ca.crt')));
+  const secure = withoutAddressInSni(credentials.createSsl(readFileSync(join(FIXTURES, 'ca.crt'))));
   // Each client has a connection of its own, and does not wait long before it makes another.
   const client = new Client(`127.0.0.1:${proxy.port}`, secure, {
     'grpc.use_local_subchannel_pool': 1,

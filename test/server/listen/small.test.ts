@@ -4,7 +4,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { normalizeSerial, parseRevokedSerials } from '../../../server/listen/crl.ts';
 import { ListenError, listenErrorFrom } from '../../../server/listen/listen-error.ts';
@@ -68,7 +68,7 @@ describe('revocation lists', () => {
     expect(normalizeSerial('00')).toBe('0');
   });
 
-  test('damaged lists are refused or read, nothing else happens', () => {
+  test('damaged lists are refused or read, nothing else happens', async () => {
     const attempt = (bytes: Uint8Array): void => {
       try {
         parseRevokedSerials(bytes);
@@ -76,8 +76,8 @@ describe('revocation lists', () => {
         expect(error).toBeInstanceOf(ListenError);
       }
     };
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), attempt));
-    fc.assert(
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), attempt));
+    await fc.assert(
       fc.property(fc.nat(der.length - 1), fc.nat(255), (at, byte) => {
         const damaged = Uint8Array.from(der);
         damaged[at] = byte;

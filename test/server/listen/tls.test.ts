@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
+import { withoutAddressInSni } from '../../../client/server-name.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { listen } from '../../../server/listen/listen.ts';
 import type { Listeners, TlsOptions } from '../../../server/listen/types.ts';
@@ -160,7 +161,10 @@ describe('one secure port', () => {
     expect(await ask1(port, CA)).toContain('"secure":true');
     const answer = await askHttp2(url, '/version', {}, CA);
     expect(JSON.parse(answer.body)).toMatchObject({ path: '/version', secure: true });
-    const client = new Client(`127.0.0.1:${port}`, credentials.createSsl(CA.ca));
+    const client = new Client(
+      `127.0.0.1:${port}`,
+      withoutAddressInSni(credentials.createSsl(CA.ca)),
+    );
     cleanups.push(() => client.close());
     const echoed = await new Promise((resolve) => {
       client.makeUnaryRequest(
@@ -217,7 +221,9 @@ describe('client certificates', () => {
 
   test('gRPC handlers see the common name', async () => {
     const { port, peers } = await start(MUTUAL);
-    const secure = credentials.createSsl(CA.ca, read('client.key'), read('client.crt'));
+    const secure = withoutAddressInSni(
+      credentials.createSsl(CA.ca, read('client.key'), read('client.crt')),
+    );
     const client = new Client(`127.0.0.1:${port}`, secure);
     cleanups.push(() => client.close());
     await new Promise((resolve) => {

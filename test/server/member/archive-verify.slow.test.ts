@@ -21,7 +21,7 @@ import {
   type ProcessVerifierDeps,
 } from '../../../server/archive/process-verifier.ts';
 import type { Verdict } from '../../../server/archive/verify-base.ts';
-import { ServerProcess, TS_LOADER_ARGS } from '../../support/server-process.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 let folder: string;
 let server: ServerProcess;
@@ -57,7 +57,6 @@ async function verify(
     url: pathToFileURL(copy).href,
     store: {},
     directory,
-    nodeArgs: TS_LOADER_ARGS,
     memoryLimitBytes: 0,
     indexBytes: () => 0,
     databaseBytes: () => 1e9,

@@ -3,7 +3,7 @@
 // constant live size. A failure means: keys would change under the index, or memory would grow
 // without end.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { at } from '../../../lib/base/assert.ts';
 import { compareBytes, concatBytes, equalBytes } from '../../../lib/base/bytes.ts';
@@ -36,13 +36,13 @@ function keyOf(size: number, seed: number): Uint8Array {
 }
 
 describe('key arena', () => {
-  it('keeps keys apart', () => {
+  it('keeps keys apart', async () => {
     const step = fc.record({
       size: fc.constantFrom(...SIZES),
       free: fc.boolean(),
       pick: fc.nat(30),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const arena = new KeyArena();
         const live: [ref: number, key: Uint8Array][] = [];
@@ -66,9 +66,9 @@ describe('key arena', () => {
     );
   });
 
-  it('compares with any known common prefix', () => {
+  it('compares with any known common prefix', async () => {
     const key = fc.array(fc.constantFrom(0, 1, 255), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(key, key, (a, b) => {
         const arena = new KeyArena();
         const stored = new Uint8Array(a);
@@ -85,13 +85,13 @@ describe('key arena', () => {
     );
   });
 
-  it('keeps and compares keys that share prefixes, and frees a prefix with its last user', () => {
+  it('keeps and compares keys that share prefixes, and frees a prefix with its last user', async () => {
     const run = fc.tuple(fc.constantFrom(1, 6, 7, 12, 20, 126, 127, 255), fc.nat(1));
     const keys = fc
       .array(run, { maxLength: 4 })
       .map((runs) => concatBytes(runs.map(([size, byte]) => keyOf(size, byte))));
     const step = fc.record({ key: keys, pick: fc.nat(), replaces: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, fc.array(step, { maxLength: 20, size: 'max' }), (first, steps) => {
         const arena = new KeyArena();
         const live = [{ ref: arena.add(first), key: first }];

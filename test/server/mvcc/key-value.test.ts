@@ -3,7 +3,7 @@
 // random values, random bytes. A failure means: HashKV would differ between members, or a damaged
 // disk would crash or fool the server.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { concatBytes, EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { writeRevisionKey } from '../../../lib/base/revision-key.ts';
@@ -44,11 +44,11 @@ describe('KeyValue', () => {
     expect(hex(negative)).toBe('0a016b10011801200130ffffffffffffffffff01');
   });
 
-  it('is read back as it was written', () => {
+  it('is read back as it was written', async () => {
     const number = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
     const id = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
     const bytes = fc.uint8Array({ maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         bytes,
         bytes,
@@ -98,8 +98,8 @@ describe('KeyValue', () => {
     expect(() => reader.read(bytesOf(text))).toThrow(CorruptRecordError);
   });
 
-  it('reads random bytes or refuses them', () => {
-    fc.assert(
+  it('reads random bytes or refuses them', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         for (const act of [() => reader.read(bytes), () => storedKey(bytes, reader)]) {
           try {
@@ -123,8 +123,8 @@ describe('stored revision', () => {
     expect(hex(bytes.subarray(0, 17))).toBe('00000000000000025f0000000000000001');
   });
 
-  it('is read back, and refused when broken', () => {
-    fc.assert(
+  it('is read back, and refused when broken', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (main) => {
         expect(decodeMainRevision(encodeMainRevision(main))).toBe(main);
       }),

@@ -2,16 +2,16 @@
 // and at the borders of chunks, against a map. A failure means: revisions would change in the index
 // of a cluster that has passed four billion of them.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NumberTable } from '../../../server/mvcc/number-table.ts';
 
 const ROWS = [0, 1, 8191, 8192, 20_000];
 
-it('keeps small and large numbers side by side', () => {
+it('keeps small and large numbers side by side', async () => {
   const values = fc.oneof(fc.nat(), fc.maxSafeNat(), fc.constantFrom(2 ** 32 - 1, 2 ** 32));
   const write = fc.tuple(fc.constantFrom(...ROWS), fc.nat(1), values);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 40, size: 'max' }), (writes) => {
       const table = new NumberTable(2);
       table.reserve(Math.max(...ROWS));

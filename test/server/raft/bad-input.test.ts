@@ -3,7 +3,7 @@
 // being wrong. A failure means that a faulty or hostile peer, or a damaged disk, could stop a
 // member or corrupt its log.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AssertionError } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
@@ -301,7 +301,7 @@ describe("the node's own mistakes are assertions", () => {
   });
 });
 
-it('no message at all makes a member throw', () => {
+it('no message at all makes a member throw', async () => {
   const counter = fc.oneof(fc.nat(12), fc.constantFrom(-1, 2 ** 53 - 1, 2 ** 53, Number.NaN, 0.5));
   const id = fc.bigInt({ min: 0n, max: 5n });
   const bytes = fc.uint8Array({ maxLength: 10 });
@@ -332,7 +332,7 @@ it('no message at all makes a member throw', () => {
     rejectHint: counter,
     context: bytes,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyMessage, { maxLength: 30 }), fc.boolean(), (list, leads) => {
       const cluster = new RaftCluster({ voters: [1, 2, 3] });
       if (leads) cluster.elect(1);

@@ -1,7 +1,7 @@
 // The decisions about a damaged store, step by step and over random histories. A failure means a
 // member that waits for ever, leaves a quorum that needs it, or replaces a store that is whole.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { RepairMachine } from '../../../server/repair/repair-machine.ts';
 import { NO_RECORD } from '../../../server/repair/repair-record.ts';
@@ -177,7 +177,7 @@ it('refuses an input that does not fit its state', () => {
   expect(() => started().machine.copied(true)).toThrow('a copy ends while healthy');
 });
 
-it('a member is healthy soon after the cause is gone, whatever came before', () => {
+it('a member is healthy soon after the cause is gone, whatever came before', async () => {
   const step = fc.record({ isBad: fc.boolean(), peers: fc.nat(2), crashes: fc.nat(5) });
   const property = fc.property(
     fc.array(step, { maxLength: 40 }),
@@ -201,5 +201,5 @@ it('a member is healthy soon after the cause is gone, whatever came before', () 
       expect([machine.state, machine.record.damage]).toEqual(['healthy', '']);
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

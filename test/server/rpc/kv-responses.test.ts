@@ -1,7 +1,7 @@
 // Goal: answers that are written straight from stored bytes are those the generated code would
 // write. Method: random results through both. A failure means that clients cannot read an answer,
 // or read another one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createKeyValue, encodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import {
@@ -107,8 +107,8 @@ function pick({ more, count }: { more: boolean; count: number }): { more: boolea
   return { more, count };
 }
 
-it('ranges, puts and deletions', () => {
-  fc.assert(
+it('ranges, puts and deletions', async () => {
+  await fc.assert(
     fc.property(rangeOf, putOf, deletionOf, (range, put, deletion) => {
       for (const { result, responseOf } of [range, put, deletion]) {
         if (result.kind === 'empty') continue;
@@ -134,8 +134,8 @@ it('ranges, puts and deletions', () => {
   );
 });
 
-it('transactions, nested ones too', () => {
-  fc.assert(
+it('transactions, nested ones too', async () => {
+  await fc.assert(
     fc.property(txnOf(2), ({ result, responseOf }) => {
       const { responseTxn } = responseOf({ ...HEADER, revision: result.revision });
       const expected = encodeTxnResponse(responseTxn as TxnResponse);

@@ -1,7 +1,7 @@
 // Goal: the header that is kept encoded is always the one the generated code would write. Method:
 // headers in random order, written between other bytes. A failure means answers with a wrong
 // revision or term.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodePutResponse, encodePutResponse } from '../../../lib/proto/gen/rpc.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
@@ -9,8 +9,8 @@ import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
 const id = fc.oneof(fc.constant(0n), fc.bigInt(0n, 2n ** 64n - 1n));
 const number = fc.oneof(fc.constant(0), fc.nat(300), fc.maxSafeNat());
 
-it('writes what the generated encoder writes, whatever came before', () => {
-  fc.assert(
+it('writes what the generated encoder writes, whatever came before', async () => {
+  await fc.assert(
     fc.property(id, id, fc.array(fc.tuple(number, number)), (clusterId, memberId, moves) => {
       let term = 0;
       const writer = new ResponseHeaderWriter(clusterId, memberId, () => term);

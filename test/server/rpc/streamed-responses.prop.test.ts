@@ -1,7 +1,7 @@
 // Goal: a streamed response has the bytes of one that is built at once. Method: two equal stores
 // get the same random request; one streams from a few bytes on, and is written to and compacted at
 // every pause. A failure means a torn, short or wrong list, transaction or watch response.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { must } from '../../../lib/base/assert.ts';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
@@ -121,13 +121,13 @@ const range = fc.tuple(interval, options);
 const readOp = range.map(([[key, end], more]) => rangeOp(key, end, more));
 const threshold = fc.constantFrom(0, 100, 5000, 100_000);
 
-function check(property: fc.IProperty<unknown[]>, streamedMin: number): void {
+async function check(property: fc.Property<unknown[]>, streamedMin: number): Promise<void> {
   streamedCount = 0;
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
   expect(streamedCount).toBeGreaterThan(streamedMin);
 }
 
-it('sends a range as it was', () => {
+it('sends a range as it was', async () => {
   const { store } = openWorld(Infinity);
   const same = fc.property(range, threshold, fc.boolean(), ([[key, end], more], min, isNew) => {
     const request = rangeOf(key, end, more);
@@ -136,10 +136,10 @@ it('sends a range as it was', () => {
       textOf(encodeMessage(ENCODERS.range, executeRange(store, request))),
     );
   });
-  check(same, 20);
+  await check(same, 20);
 });
 
-it('sends the ranges of a transaction as they were', () => {
+it('sends the ranges of a transaction as they were', async () => {
   const { store } = openWorld(Infinity);
   const same = fc.property(fc.array(readOp, { maxLength: 4 }), threshold, (success, min) => {
     const request = createTxnRequest({ success });
@@ -148,10 +148,10 @@ it('sends the ranges of a transaction as they were', () => {
       textOf(encodeMessage(ENCODERS.txn, readTxn(store, request))),
     );
   });
-  check(same, 20);
+  await check(same, 20);
 });
 
-it('sends what a write saw and replaced', () => {
+it('sends what a write saw and replaced', async () => {
   const writes = [
     ...[0, 171, 342].map((n) => putOp(keyOf(n), 'v'.repeat(2000), { prevKv: true })),
     deleteOp(keyOf(400), keyOf(1400), true),
@@ -178,7 +178,7 @@ it('sends what a write saw and replaced', () => {
         : respond(world, response, ENCODERS.txn),
     ).toBe(expected);
   });
-  check(same, 40);
+  await check(same, 40);
 });
 
 /** The responses for the deletion of most keys, with some puts in the same revision. */
@@ -226,7 +226,7 @@ function watched(
   return messages;
 }
 
-it('sends the events of a revision, whole or in fragments', () => {
+it('sends the events of a revision, whole or in fragments', async () => {
   const flags = fc.record({
     prevKv: fc.boolean(),
     fragment: fc.boolean(),
@@ -254,7 +254,7 @@ it('sends the events of a revision, whole or in fragments', () => {
       ),
     );
   });
-  check(same, 20);
+  await check(same, 20);
 });
 
 function withIds(_key: string, value: unknown): unknown {

@@ -3,7 +3,7 @@
 // plainly, which compares everything with everything; and large ones whose comparisons are counted.
 // A failure means a legal transaction that is refused, one with two meanings that is taken, or a
 // request that stops the member for seconds.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
@@ -117,9 +117,9 @@ function opsOf(depth: number, leavesMax = LEAVES_MAX): fc.Arbitrary<RequestOp[]>
 }
 
 describe('a key written twice', () => {
-  it.each([0, 1, 2, 3])('is found as by comparing all with all, %i levels deep', (depth) => {
+  it.each([0, 1, 2, 3])('is found as by comparing all with all, %i levels deep', async (depth) => {
     const seen = { refused: 0, taken: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(opsOf(depth, 2 * LEAVES_MAX), (ops) => {
         const isRefused = collectPlainly(ops) === undefined;
         seen[isRefused ? 'refused' : 'taken']++;

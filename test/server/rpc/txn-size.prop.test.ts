@@ -1,7 +1,7 @@
 // Goal: a transaction is judged by as many operations as it has. Method: random nested ones,
 // counted from their bytes and from what they were made of. A failure means that large ones are
 // refused, or hold up a member.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
@@ -40,8 +40,8 @@ function countOf({ compare, success, failure }: TxnRequest): number {
   return compare.length + success.length + failure.length + inner;
 }
 
-test('operations are counted on all levels', () => {
-  fc.assert(
+test('operations are counted on all levels', async () => {
+  await fc.assert(
     fc.property(txn, (request) => {
       const bytes = encodeTxnRequest(request);
       const count = countOf(request);

@@ -26,8 +26,6 @@ const RUNNERS: Readonly<Record<string, Command>> = {
 
 /** By their package. */
 const RUNTIMES: Readonly<Record<string, Command>> = {
-  'node@22': ['node'],
-  'node@24': ['node'],
   'bun@1.5.0': ['bun'],
   'deno@2.9.6': ['deno', 'run', '--allow-all'],
 };

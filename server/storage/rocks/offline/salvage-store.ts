@@ -158,7 +158,7 @@ async function readOn(
   readTo: Map<ColumnName, Uint8Array>,
 ): Promise<void> {
   const stream = generation.openStream(column, readTo.get(column), false);
-  for (let isFinished = false; !isFinished; ) {
+  for (let isFinished = false; !isFinished;) {
     const { rows, finished } = await stream.next(VIEW_ROWS);
     const last = rows.at(-2);
     if (last !== undefined) readTo.set(column, last);

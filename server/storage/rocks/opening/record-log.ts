@@ -93,7 +93,7 @@ export class RecordLog {
   /** Whether a sector after the last good record holds only zeros. */
   hasEmptySector(): boolean {
     const sector = Buffer.allocUnsafe(SECTOR_BYTES_MIN);
-    for (let at = this.goodBytes; at < this.sizeBytes; ) {
+    for (let at = this.goodBytes; at < this.sizeBytes;) {
       const part = sector.subarray(at % SECTOR_BYTES_MIN);
       const count = readFully(this.#descriptor, part, at);
       if (part.subarray(0, count).every((byte) => byte === 0)) return true;

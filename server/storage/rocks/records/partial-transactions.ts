@@ -23,7 +23,7 @@ export function unmarkUnfinished(generation: Generation): void {
 
 /** Deletes the records from `mark` on, then the mark itself. */
 export function rollBackPartial(generation: Generation, layout: Layout, mark: Uint8Array): void {
-  for (let from: Revision | undefined = { main: mainOf(mark), sub: 0 }; from !== undefined; ) {
+  for (let from: Revision | undefined = { main: mainOf(mark), sub: 0 }; from !== undefined;) {
     const records = scanFrom(layout, from, SLICE_ROWS);
     layout.remove(records);
     layout.write();

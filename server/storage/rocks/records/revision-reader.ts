@@ -54,7 +54,7 @@ export class RevisionReader {
   /** The committed records of a range without those whose deletion is staged. */
   #scanLive(layout: Layout, range: ScanRange): RevisionRecord[] {
     const records: RevisionRecord[] = [];
-    for (let rest = range; ; ) {
+    for (let rest = range; ;) {
       const found = layout.scan(rest);
       for (const one of found) {
         if (!this.#staged.isDeleted(one.main, one.sub, one.tombstone)) records.push(one);

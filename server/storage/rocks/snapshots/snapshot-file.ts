@@ -141,7 +141,7 @@ export async function importStream(
   let sizeBytes = 0;
   try {
     for await (const piece of body) {
-      for (let at = 0; at < piece.length; ) {
+      for (let at = 0; at < piece.length;) {
         const usedBytes = sizeBytes % STREAM_CHUNK_BYTES;
         const part = piece.subarray(at, at + STREAM_CHUNK_BYTES - usedBytes);
         chunk.set(part, usedBytes);

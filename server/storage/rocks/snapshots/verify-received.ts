@@ -34,7 +34,7 @@ export async function verifyReceived(generation: Generation, how: Verification):
   const stream = generation.openRevisions(next);
   try {
     // The next rows are decompressed on another thread while these are indexed.
-    for (let reading = stream.next(VIEW_ROWS), isLast = false; !isLast; ) {
+    for (let reading = stream.next(VIEW_ROWS), isLast = false; !isLast;) {
       const { rows, finished } = await reading;
       isLast = finished;
       if (!isLast) reading = stream.next(VIEW_ROWS);

@@ -52,7 +52,7 @@ export async function* sendFiles(
     yield headOf(name, sizeBytes);
     const file = await open(path.join(directory, name), 'r');
     try {
-      for (let at = 0; at < sizeBytes; ) {
+      for (let at = 0; at < sizeBytes;) {
         const { bytesRead } = await file.read(piece, 0, Math.min(pieceBytes, sizeBytes - at), at);
         if (bytesRead === 0) throw new Error(`${name} ends after ${at} of ${sizeBytes} bytes`);
         at += bytesRead;
@@ -107,7 +107,7 @@ async function receiveFile(
   const file = await open(name, 'wx', 0o600);
   try {
     let syncedBytes = 0;
-    for (let at = 0; at < sizeBytes; ) {
+    for (let at = 0; at < sizeBytes;) {
       const piece = await input.upTo(sizeBytes - at);
       await file.writeFile(piece);
       at += piece.length;
@@ -143,7 +143,7 @@ class Input {
 
   async exactly(sizeBytes: number): Promise<Buffer> {
     const bytes = Buffer.alloc(sizeBytes);
-    for (let at = 0; at < sizeBytes; ) {
+    for (let at = 0; at < sizeBytes;) {
       const piece = await this.upTo(sizeBytes - at);
       bytes.set(piece, at);
       at += piece.length;

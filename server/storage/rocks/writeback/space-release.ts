@@ -124,7 +124,7 @@ async function release(file: FileHandle, where: string, isUrgent: () => boolean)
     const { nlink, size } = await file.stat();
     // It was moved, or a backup has a hard link to it.
     if (nlink > 0 || mayBeLinked(where)) return;
-    for (let rest = size; rest > RELEASE_PIECE_BYTES && !isUrgent(); ) {
+    for (let rest = size; rest > RELEASE_PIECE_BYTES && !isUrgent();) {
       rest -= RELEASE_PIECE_BYTES;
       await file.truncate(rest);
       await sleep(RELEASE_PAUSE_MS);

@@ -57,7 +57,7 @@ describe('a long log', () => {
     };
     for (let i = 0; i < 100; i++) await heartbeatPasses();
     expect(b.raft.ofType(MessageType.app).length).toBeLessThan(count / 2);
-    for (let index = 0; index < count; ) {
+    for (let index = 0; index < count;) {
       await heartbeatPasses();
       index = b.raft.ofType(MessageType.app).at(-1)?.entries[0]?.index ?? 0;
       b.transport.send([message({ type: MessageType.appResp, from: 2n, to: 1n, term: 1, index })]);

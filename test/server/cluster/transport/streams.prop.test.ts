@@ -1,7 +1,7 @@
 // Goal: whatever messages a stream is given, in whatever pieces its bytes arrive, the other end
 // reads the same messages; and no bytes at all break a reader other than by its two errors. Method:
 // random messages, batches, cuts and garbage.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ChunkQueue } from '../../../../server/cluster/transport/chunk-queue.ts';
 import { EntryBlocks } from '../../../../server/cluster/transport/entry-blocks.ts';
@@ -80,9 +80,9 @@ const msgAppDecoder = (bytes: ChunkQueue): StreamDecoder =>
   new MsgAppDecoder(bytes, { localId: 2n, remoteId: 1n });
 
 describe('streams', () => {
-  it('carry any messages in any pieces', () => {
+  it('carry any messages in any pieces', async () => {
     const batches = fc.array(fc.array(anyMessage, { maxLength: 4 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(batches, cuts, (sent, sizes) => {
         const all = encodeBatches(new MessageEncoder(), sent);
         expect(decodePieces(all, sizes, (bytes) => new MessageDecoder(bytes))).toEqual(sent.flat());
@@ -91,10 +91,10 @@ describe('streams', () => {
     );
   });
 
-  it('carry any appends in any pieces, whether they continue or not', () => {
+  it('carry any appends in any pieces, whether they continue or not', async () => {
     const one = fc.oneof({ weight: 4, arbitrary: append }, fc.constant(LINK_HEARTBEAT));
     const batches = fc.array(fc.array(one, { maxLength: 4 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(batches, cuts, (sent, sizes) => {
         const all = encodeBatches(new MsgAppEncoder(new EntryBlocks()), sent);
         expect(decodePieces(all, sizes, msgAppDecoder)).toEqual(sent.flat());
@@ -103,10 +103,10 @@ describe('streams', () => {
     );
   });
 
-  it('end garbage with an error of their own, or wait for more', () => {
+  it('end garbage with an error of their own, or wait for more', async () => {
     const small = fc.uint8Array({ maxLength: 60 });
     const plausible = small.map((bytes) => Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 20, ...bytes));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(small, plausible), cuts, (garbage, sizes) => {
         for (const newDecoder of [msgAppDecoder, (b: ChunkQueue) => new MessageDecoder(b)]) {
           const bytes = new ChunkQueue();

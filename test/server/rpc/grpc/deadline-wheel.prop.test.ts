@@ -2,7 +2,7 @@
 // Method: random adds, removes and steps of time against a plain list. A failure means calls that
 // hang forever or die early.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   DeadlineWheel,
@@ -44,8 +44,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   }),
 );
 
-test('the wheel agrees with a plain list', () => {
-  fc.assert(
+test('the wheel agrees with a plain list', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       let nowMs = 1234.5;
       const wheel = new DeadlineWheel(nowMs);

@@ -2,7 +2,7 @@
 // messages, random cuts, compared with the list that was encoded. A failure means corrupted or lost
 // requests.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { concatBytes, EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { MessageReader } from '../../../../server/rpc/grpc/message-reader.ts';
@@ -51,8 +51,8 @@ function readAll(reader: MessageReader, chunk: Uint8Array): Message[] {
   return read;
 }
 
-test('any messages over any cuts', () => {
-  fc.assert(
+test('any messages over any cuts', async () => {
+  await fc.assert(
     fc.property(
       fc.array(message, { maxLength: 8 }),
       fc.array(fc.nat({ max: 1_000_000 }), { maxLength: 30 }),

@@ -2,7 +2,7 @@
 // grpc-message. Method: examples from the specification's grammar and properties against
 // decodeURIComponent. A failure means wrong deadlines, or status texts that clients cannot match.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeGrpcMessage } from '../../../../server/rpc/grpc/status-message.ts';
 import {
@@ -47,8 +47,8 @@ describe('grpc-message', () => {
     expect(encodeGrpcMessage('ä🙂')).toBe('%C3%A4%F0%9F%99%82');
   });
 
-  test('whatever the text, the value is printable ASCII and decodes to the text', () => {
-    fc.assert(
+  test('whatever the text, the value is printable ASCII and decodes to the text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         const value = encodeGrpcMessage(text);
         expect(value).toMatch(/^[\x20-\x7e]*$/);

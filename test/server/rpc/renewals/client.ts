@@ -51,7 +51,7 @@ export class Client {
   }
 
   *sleep(spanMs: number): Steps {
-    for (const endMs = this.#cluster.nowMs + spanMs; this.#cluster.nowMs < endMs; ) yield;
+    for (const endMs = this.#cluster.nowMs + spanMs; this.#cluster.nowMs < endMs;) yield;
   }
 
   /** Returns the error, if any. */

@@ -1,6 +1,6 @@
 // Goal: the store in memory reads as the model does, and loses exactly what was not committed.
 // Method: random writes, commits and crashes on both. A failure means wrong data after a kill.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Backend } from '../../../../lib/base/backend.ts';
 import { MemoryStore } from '../../../../server/storage/memory/memory-store.ts';
@@ -21,7 +21,7 @@ function contentOf(backend: Backend, main: number): unknown {
 it('follows the model', async () => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...KINDS), fc.nat(5)), { minLength: 40 });
   await fc.assert(
-    fc.asyncProperty(steps, async (all) => {
+    fc.property(steps, async (all) => {
       const store = new MemoryStore();
       const model = new SimBackend();
       for (const [main, [kind, n]] of all.entries()) {

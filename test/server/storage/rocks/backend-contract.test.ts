@@ -172,7 +172,7 @@ it.each([0, 3, 9])(
       ).toHaveLength(2);
     for (const main of [1, 2, 5]) backend.deleteRevision(main, 0, false);
     const seen: number[] = [];
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       const records = backend.scanRevisions((seen.at(-1) ?? 0) + 1, 0, 9, 1000);
       expect(records.length).toBeLessThan(4);
       seen.push(...records.map(({ main }) => main));

@@ -18,13 +18,12 @@ import { allRevisions } from '../../../support/all-revisions.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const SCRIPT = fileURLToPath(new URL('./writing-process.ts', import.meta.url));
 const GENERATION = '0000000000000001';
 
 function startWriter(directory: string, mode: string, limits: string): ChildProcess {
   const command = `${limits} exec "$@"`;
-  const argv = ['-c', command, 'sh', process.execPath, '--import', LOADER, SCRIPT, directory, mode];
+  const argv = ['-c', command, 'sh', process.execPath, SCRIPT, directory, mode];
   return spawn('sh', argv, { stdio: ['ignore', 'pipe', 'inherit'] });
 }
 

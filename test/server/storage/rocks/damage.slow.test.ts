@@ -18,7 +18,6 @@ import { seedOr } from '../../../support/seeds.ts';
 import { checkCommits } from './long-run.ts';
 import { temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const SCRIPT = fileURLToPath(new URL('./long-run-process.ts', import.meta.url));
 /** 0: every file is damaged in one way only, which takes seconds. */
 const ROUNDS = Number(process.env['DAMAGE_ROUNDS'] ?? 0);
@@ -55,7 +54,7 @@ function zero(bytes: Buffer, random: Prng): Buffer {
 
 async function makeLongRun(): Promise<LongRun> {
   const directory = path.join(await temporaryDirectory(), 'store');
-  const child = spawn(process.execPath, ['--import', LOADER, SCRIPT, directory], {
+  const child = spawn(process.execPath, [SCRIPT, directory], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let output = '';

@@ -8,7 +8,6 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const SCRIPT = fileURLToPath(new URL('./full-disk-process.ts', import.meta.url));
 
 it('writes and restarts with 30 MB free after a failed defragmentation', async ({ skip }) => {
@@ -18,7 +17,7 @@ it('writes and restarts with 30 MB free after a failed defragmentation', async (
     (one) => spawnSync('unshare', [one, ...mount, 'true']).status === 0,
   );
   if (mode === undefined) return skip('cannot mount a tmpfs');
-  const command = [mode, ...mount, process.execPath, '--import', LOADER, SCRIPT, disk];
+  const command = [mode, ...mount, process.execPath, SCRIPT, disk];
   const { stdout } = await promisify(execFile)('unshare', command);
   expect(JSON.parse(stdout)).toEqual({
     failure: expect.stringMatching(/no space left on device/i),

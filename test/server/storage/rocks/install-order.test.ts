@@ -11,7 +11,6 @@ import { describe, expect, it } from 'vitest';
 import { exportSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const SCRIPT = fileURLToPath(new URL('./install-process.ts', import.meta.url));
 const CALLS = 'write,pwrite64,writev,pwritev,fsync,fdatasync,rename,renameat,renameat2,unlink';
 const hasStrace = spawnSync('strace', ['-e', 'trace=none', 'true']).status === 0;
@@ -104,7 +103,7 @@ describe.skipIf(!hasStrace)('installing a received database (needs strace)', () 
     mkdirSync(snap);
     const received = path.join(snap, '0000000000000007.snap.db');
     const trace = path.join(root, 'trace');
-    const script = ['--import', LOADER, SCRIPT, rocks, source, received];
+    const script = [SCRIPT, rocks, source, received];
     const flags = ['-f', '-y', '-s', '4096', '-e', `trace=${CALLS}`, '-o', trace];
     const { status } = spawnSync('strace', [...flags, process.execPath, ...script]);
     expect(status).toBe(0);

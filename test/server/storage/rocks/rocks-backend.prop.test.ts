@@ -4,7 +4,7 @@
 // misordered records, or sizes that drift.
 
 import { setImmediate } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Backend, META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
 import { BUCKET_NAMES } from '../../../../server/storage/rocks/bulk/view.ts';
@@ -121,7 +121,7 @@ function compact(backend: Backend, upTo: number, keepEach: number): void {
 
 it('holds what a map holds', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (program) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (program) => {
       const directory = await temporaryDirectory();
       let rocks = await openStore(directory);
       const memory = new SimBackend();

@@ -13,7 +13,6 @@ import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import { importSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const SCRIPT = fileURLToPath(new URL('./snapshot-process.ts', import.meta.url));
 
 interface Outcome {
@@ -27,7 +26,7 @@ interface Outcome {
 async function runProcess(mode: string): Promise<{ outcome: Outcome; file: string }> {
   const directory = await temporaryDirectory();
   const file = path.join(directory, 'snapshot.db');
-  const argv = ['--import', LOADER, SCRIPT, path.join(directory, 'rocks'), file, mode];
+  const argv = [SCRIPT, path.join(directory, 'rocks'), file, mode];
   const { stdout } = await promisify(execFile)(process.execPath, argv);
   return { outcome: JSON.parse(stdout), file };
 }

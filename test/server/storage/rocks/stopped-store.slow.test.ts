@@ -17,7 +17,6 @@ import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts'
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const WRITER = fileURLToPath(new URL('./writing-process.ts', import.meta.url));
 /** Files come and go under one attempt in ten, a whole generation under one in fifty. */
 const ATTEMPTS = 100;
@@ -102,7 +101,7 @@ describe.each([
 ])('the store of a running member is refused to %s', (_, open) => {
   it.each(['write', 'defragment'])('which goes on to %s', async (mode) => {
     const directory = await temporaryDirectory();
-    const writer = spawn(process.execPath, ['--import', LOADER, WRITER, directory, mode], {
+    const writer = spawn(process.execPath, [WRITER, directory, mode], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const exited = once(writer, 'close');

@@ -103,7 +103,7 @@ it('deletes a replaced table that the sender still had for a backup', async () =
 
 /** Where the content of the first file with such a name begins, and its size. */
 function find(bytes, pattern) {
-  for (let at = 16; ; ) {
+  for (let at = 16; ;) {
     const sizeBytes = Number(bytes.readBigUInt64BE(at + 24));
     if (pattern.test(bytes.toString('latin1', at, at + 24))) return { at: at + 32, sizeBytes };
     at += 32 + sizeBytes;

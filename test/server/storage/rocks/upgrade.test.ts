@@ -11,12 +11,11 @@ import { checkCommits } from './long-run.ts';
 import { createOldStore } from './old-layout.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const SCRIPT = fileURLToPath(new URL('./upgrade-process.ts', import.meta.url));
 
 it.each([1, 15, 30, Infinity])('keeps all commits when killed after %d more', async (commits) => {
   const directory = await temporaryDirectory();
-  const end = spawnSync(process.execPath, ['--import', LOADER, SCRIPT, directory, `${commits}`]);
+  const end = spawnSync(process.execPath, [SCRIPT, directory, `${commits}`]);
   expect(end.signal, `${end.stderr}`).toBe('SIGKILL');
   const store = await openStore(directory);
   if (commits === 1 || commits === Infinity) expect(store.hasOldLayout).toBe(commits === 1);

@@ -1,7 +1,7 @@
 // Goal: `.snap` files are etcd's to the byte, and damage is noticed. Method: the worked example,
 // round trips of random snapshots, every bit of a file flipped. A failure means that another etcd
 // cannot start from our snapshots, or that a damaged one is taken for good.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeSnapFile,
@@ -50,8 +50,8 @@ describe('snap file', () => {
     );
   });
 
-  it('gives back any snapshot', () => {
-    fc.assert(
+  it('gives back any snapshot', async () => {
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         expect(decodeSnapFile(encodeSnapFile(snapshot))).toEqual(snapshot);
       }),
@@ -75,8 +75,8 @@ describe('snap file', () => {
     expect(() => decodeSnapFile(Uint8Array.of(0x08, 0x00, 0x12, 0x00))).toThrow('empty snapshot');
   });
 
-  it('never fails in another way on random bytes', () => {
-    fc.assert(
+  it('never fails in another way on random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         expect(() => decodeSnapFile(bytes)).toThrow(expect.objectContaining({ name: 'SnapError' }));
       }),

@@ -3,7 +3,7 @@
 // one at a time; then any sector and any file size not synced may be the old or the new one; the
 // log is compared with a list kept beside it. A failure means lost acknowledged writes or a member
 // that does not start.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../server/raft/types.ts';
 import { Wal } from '../../../../server/storage/wal/wal.ts';
@@ -125,8 +125,8 @@ function isBetween(
 }
 
 describe('the log after a power failure', () => {
-  it('holds every acknowledged entry and only appended ones', () => {
-    fc.assert(
+  it('holds every acknowledged entry and only appended ones', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), fc.nat(), (steps, seed) => {
         const model = new Model();
         for (const one of steps) {
