@@ -6,6 +6,10 @@
 // Old-generation collections keep their helpers, because they are rare and take twice as long
 // without. Do not add --no-parallel-marking: V8 11.3 then fails a check during concurrent marking.
 //
+// V8 allocates in the old generation where the objects of an earlier burst have outlived a
+// collection. Those of requests then stay until a full collection, with all that they refer to:
+// young collections take twice as long, and a busy member takes 80 MB more.
+//
 // V8 lets a heap grow by a share of its size between full collections, and counts buffers in. Ours
 // has 20 MB, since keys and values are outside it, so a busy member would collect it twice a
 // second. Letting a small heap grow further costs 30 MB and saves processor time.
@@ -22,6 +26,7 @@ import {
 
 export function setCollectorFlag(budget: MemoryBudget): void {
   setFlagsFromString('--no-parallel-scavenge');
+  setFlagsFromString('--no-allocation-site-pretenuring');
   // 0 leaves it to V8.
   let percent = 0;
   setInterval(() => {
