@@ -96,6 +96,7 @@ it('it "matches" etcd at 1,000 nodes, and compactions "usually" disturb writes l
     expect(Number(ratio('nodes-1000', figure, 2))).toBeLessThan(1.1);
   }
   const compactions = SIZES.map(([row]) => ratio(row, 'compaction: p99 of writes, ms', 2));
-  compactions.push(ratio('kubernetes', 'compaction: p99 ms', 2));
+  const [[ours], [theirs]] = runsOf('kubernetes', 'compaction: p99 ms');
+  compactions.push(ours / theirs);
   expect(compactions.filter((one) => one < 1).length).toBeGreaterThan(compactions.length / 2);
 });
