@@ -7,10 +7,10 @@ import { printErrorLine } from '../lib/process/output.ts';
 import { runMain } from '../lib/process/run-main.ts';
 import { ETCDCTL } from './commands/program.ts';
 
-enableCompileCache();
 runMain(main);
 
 async function main(): Promise<void> {
+  enableCompileCache();
   // Scripts choose the version of the API by this variable.
   const apiVersion = process.env['ETCDCTL_API'] ?? '';
   if (apiVersion === '2') {

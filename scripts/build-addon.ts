@@ -1,7 +1,7 @@
 // Compiles the store's native addon if its npm package has no binary. Run `node
-// scripts/build-addon.ts` from the repository root after `npm ci --ignore-scripts`, or run it from
-// dist/ if Node cannot run TypeScript. `npm run image` does this automatically. The Dockerfile uses
-// a separate step, so that changing our code does not recompile the addon.
+// scripts/build-addon.ts` from the repository root after `npm ci --ignore-scripts`. `npm run image`
+// does this automatically. The Dockerfile uses a separate step, so that changing our code does not
+// recompile the addon.
 //
 //   --arch amd64|arm64   for which machine (default: this one)
 //

@@ -1,4 +1,4 @@
-// Node's cache of compiled code (from 22.8 on), for programs whose start is most of their work.
+// Node's cache of compiled code, for programs whose start is most of their work.
 import Module from 'node:module';
 import { join } from 'node:path';
 
@@ -10,6 +10,5 @@ import { join } from 'node:path';
 export function enableCompileCache(): void {
   const { XDG_CACHE_HOME, HOME } = process.env;
   const caches = XDG_CACHE_HOME || (HOME && join(HOME, '.cache'));
-  const enable: unknown = Reflect.get(Module, 'enableCompileCache');
-  if (caches && typeof enable === 'function') enable(join(caches, 'etcd-ts'));
+  if (caches) Module.enableCompileCache(join(caches, 'etcd-ts'));
 }

@@ -60,7 +60,7 @@ function places(): { readonly bundles: readonly string[]; readonly directories: 
 /** Of the bundles, only the first that has certificates counts. */
 function combined(bundles: readonly Pems[], single: readonly Pems[]): Pems {
   const bundle = bundles.find(({ length }) => length > 0) ?? [];
-  const all = [...nodeAuthorities(), ...bundle, ...single.flat()];
+  const all = [...tls.getCACertificates('default'), ...bundle, ...single.flat()];
   // Most appear four times, with lines of different lengths.
   return [...new Map(all.map((pem) => [pem.replace(/\s/g, ''), pem])).values()];
 }
@@ -80,13 +80,6 @@ export function systemContext(options: SecureContextOptions): SecureContext {
   if (contexts.size >= TLS_CONTEXTS_MAX) contexts.clear();
   contexts.set(id, context);
   return context;
-}
-
-/** From 22.15 on, Node reports its defaults, which a program may have changed. */
-function nodeAuthorities(): readonly string[] {
-  const ask: unknown = Reflect.get(tls, 'getCACertificates');
-  if (typeof ask === 'function') return ask('default');
-  return [...tls.rootCertificates, ...certificatesIn(process.env['NODE_EXTRA_CA_CERTS'] ?? '')];
 }
 
 function certificatesIn(path: string): readonly string[] {

@@ -22,7 +22,6 @@ import {
   PEER_EXPORTS_WAITING_MAX,
 } from './limits.ts';
 import { isWorthThread, streamThreadsMax } from './rocks/bulk/store-thread.ts';
-import { canRunThreads } from './rocks/bulk/thread-script.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
 import { exportSnapshot } from './rocks/snapshots/snapshot-file.ts';
@@ -160,7 +159,7 @@ export class SnapshotExports {
     const fits = async (): Promise<boolean> => (await this.#freeBytes(directory)) >= sizeBytes;
     this.#reading.add(abort);
     const reader =
-      isWorthThread(sizeBytes) || (canRunThreads() && !(await fits()))
+      isWorthThread(sizeBytes) || !(await fits())
         ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
         : undefined;
     return reader ?? this.#openFile(path, abort, onView);

@@ -7,7 +7,7 @@ import type { Borrower } from '../generations/borrowers.ts';
 import type { Generation } from '../generations/generation.ts';
 import { THREAD_WORK_BYTES_MIN } from '../limits.ts';
 import { StoreTasks } from './store-tasks.ts';
-import { canRunThreads, threadScript } from './thread-script.ts';
+import { threadScript } from './thread-script.ts';
 
 export type TaskName = keyof StoreTasks;
 type InputOf<N extends TaskName> = Parameters<StoreTasks[N]>[0];
@@ -43,7 +43,7 @@ export function streamThreadsMax(): number {
 }
 
 export function isWorthThread(workBytes: number): boolean {
-  return workBytes >= THREAD_WORK_BYTES_MIN && canRunThreads();
+  return workBytes >= THREAD_WORK_BYTES_MIN;
 }
 
 export function runTask(tasks: StoreTasks, { name, input }: TaskCall): unknown {

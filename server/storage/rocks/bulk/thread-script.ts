@@ -6,8 +6,3 @@ const EXTENSION: string = import.meta.url.slice(import.meta.url.lastIndexOf('.')
 export function threadScript(name: string): URL {
   return new URL(`./${name}${EXTENSION}`, import.meta.url);
 }
-
-/** False if Node needs a third-party loader for TypeScript, which threads do not inherit. */
-export function canRunThreads(): boolean {
-  return EXTENSION !== '.ts' || 'typescript' in process.features;
-}
