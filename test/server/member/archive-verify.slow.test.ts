@@ -57,6 +57,7 @@ async function verify(
     url: pathToFileURL(copy).href,
     store: {},
     directory,
+    nodeArgs: [],
     memoryLimitBytes: 0,
     indexBytes: () => 0,
     databaseBytes: () => 1e9,
