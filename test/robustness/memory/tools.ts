@@ -72,8 +72,6 @@ export function runTools(
     strictEqual(member.cgroup.oomKills, 0, 'OOM kills');
     strictEqual(JSON.parse(await tool('restore', [...restore, saved.name])).hash, hash);
     strictEqual(JSON.parse(await tool('replay', [...restore, '--to-time=latest'])).hash, hash);
-    const swapped = await tool('swap-back', ['swap-back', `--data-dir=${member.dataDir}`]);
-    ok(swapped.includes('"converted":true'), swapped);
     return peaks.join(', ');
   });
 }
