@@ -1,5 +1,5 @@
 // A workaround for agents that start TLS on a connected socket, such as a proxy's tunnel. Node.js
-// 24 fails a request whose connected socket has unread bytes, which it takes for a stale response.
+// fails a request whose connected socket has unread bytes, which it takes for a stale response.
 // Before the end of the handshake, those bytes are only a quick server's part of the handshake.
 import type { Agent, ClientRequest } from 'node:http';
 import { TLSSocket } from 'node:tls';

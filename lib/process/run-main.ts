@@ -1,4 +1,4 @@
-// Replaces top-level await in programs that are bundled as CommonJS.
+// Starts a program, in place of the top-level await that a CommonJS bundle lacks.
 
 import { NODE_MAJOR } from './limits.ts';
 import { printErrorLine } from './output.ts';

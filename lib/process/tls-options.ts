@@ -76,8 +76,8 @@ export function dialOptions(
   return {
     ...context,
     ...(ca === undefined && skipVerify !== true ? { secureContext: systemContext(context) } : {}),
-    // An address is not allowed in the handshake, and Node warns of it.
-    ...(serverName && isIP(serverName) === 0 ? { servername: serverName } : {}),
+    // An address is not allowed in the handshake, and Node throws for one.
+    ...(serverName ? { servername: isIP(serverName) === 0 ? serverName : '' } : {}),
     rejectUnauthorized: skipVerify !== true,
     checkServerIdentity: serverCheck(ca, serverName),
   };

@@ -1,11 +1,12 @@
 // The operator's entry point: the only place where it reads process.argv, process.env and signals.
 import { writeError, writeOut } from '../../lib/process/output.ts';
+import { runMain } from '../../lib/process/run-main.ts';
 import { errorText } from '../kube/log.ts';
 import { parseFlags } from './flags.ts';
 import { openLog } from './logging.ts';
 import { tuneMemory } from './memory-tuning.ts';
 
-await main();
+runMain(main);
 
 async function main(): Promise<void> {
   const outcome = parseFlags(process.argv.slice(2), process.env);

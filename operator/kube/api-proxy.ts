@@ -2,6 +2,7 @@
 
 import type { Agent } from 'node:http';
 import type { RequestOptions } from 'node:https';
+import { isIP } from 'node:net';
 import { isExempt } from '../../lib/process/proxy-rules.ts';
 import { allowQuickHandshakes } from '../../lib/process/quick-handshake.ts';
 import { systemContext } from '../../lib/process/system-cas.ts';
@@ -38,7 +39,11 @@ export function proxyAgent(options: RequestOptions): Agent {
   // kubectl verifies an https proxy as it does the server.
   const { ca, rejectUnauthorized = true } = options;
   if (agent.proxy?.protocol === 'https:') {
-    agent.proxyRequestOptions = { secureContext: systemContext({ ca }), rejectUnauthorized };
+    const { protocol, hostname, port, username, password } = agent.proxy;
+    const secureContext = systemContext({ ca });
+    agent.proxyRequestOptions = { hostname, secureContext, rejectUnauthorized };
+    // The agent sends its proxy's host name in the handshake, where an address is not allowed.
+    if (isIP(hostname) !== 0) agent.proxy = { protocol, hostname: '', port, username, password };
   }
   return allowQuickHandshakes(agent);
 }

@@ -79,9 +79,12 @@ export function openConnection(
         key,
         headers: token ? { Authorization: `Bearer ${token}` } : {},
       };
-      await config.applyToHTTPSOptions(options);
+      // A KubeConfig keeps its agent, which would gather the changes of each request.
+      const fresh = new KubeConfig();
+      fresh.loadFromOptions(config);
+      await fresh.applyToHTTPSOptions(options);
       options.headers = { ...options.headers, ...(await moreHeaders(user)) };
-      // The library creates an agent for each request. Use ours instead, unless a proxy is needed.
+      // Our agent keeps its connections. The library's is only for a proxy.
       return { ...options, agent: cluster.proxyUrl === undefined ? agent : proxyAgent(options) };
     },
     onUnauthorized: () => signIn.forget(),

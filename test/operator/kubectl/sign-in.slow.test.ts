@@ -254,6 +254,11 @@ const TABLE: readonly Row[] = [
   ['a proxy and a program with a certificate', { cluster: FAR, user: program({}, ISSUED), env: { HTTPS_PROXY: PROXY } }, `alice, via ${HOST}`],
   ['a proxy and another name', { cluster: { ...FAR, 'tls-server-name': 'other.localhost' }, env: { HTTPS_PROXY: PROXY } }, /not other.localhost/],
   ['an https proxy', { cluster: FAR, env: { HTTPS_PROXY: `https://localhost:${secureProxy}` } }, VIA],
+  ['an https proxy by its address', { cluster: FAR, env: { HTTPS_PROXY: `https://127.0.0.1:${secureProxy}` } }, VIA],
+  ['an address as the name', { cluster: { 'tls-server-name': '127.0.0.1' } }, 't'],
+  ['another address as the name', { cluster: { 'tls-server-name': '10.96.0.1' } }, /not 10.96.0.1/],
+  ['a proxy and an address as the name', { cluster: { ...FAR, 'tls-server-name': '127.0.0.1' }, env: { HTTPS_PROXY: PROXY } }, VIA],
+  ['a proxy and another address', { cluster: { ...FAR, 'tls-server-name': '10.96.0.1' }, env: { HTTPS_PROXY: PROXY } }, /not 10.96.0.1/],
   ['a SOCKS proxy', { cluster: { ...FAR, 'proxy-url': `socks5://127.0.0.1:${socksProxy}` } }, `t, via socks ${HOST}`],
   ['an unknown kind of proxy', { cluster: { 'proxy-url': `ftp://${PROXY}` } }, /http, https or socks5/],
 ];
@@ -331,6 +336,12 @@ describe('in one process', () => {
     for (const _round of [1, 2]) await Promise.allSettled([ask(), ask()]);
     connection.close();
     expect(runCount()).toBe(count);
+  });
+
+  it('has a new agent for each request through a proxy', async () => {
+    const cluster = { ...FAR, 'proxy-url': `http://${PROXY}` };
+    const { requestOptions } = openConnection(kubeconfig({ cluster }));
+    expect((await requestOptions()).agent).not.toBe((await requestOptions()).agent);
   });
 
   it("does not count a person's time against a request", async () => {
