@@ -108,6 +108,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
       this.#response.destroy();
     });
     this.#response.on('close', () => this.#closed());
+    if (this.#request.headers.upgrade !== undefined) this.#makeLast();
     this.#pace();
   }
 
@@ -121,6 +122,18 @@ class Http1Exchange implements HttpSink, HttpExchange {
 
   abort(): void {
     this.#response.destroy();
+  }
+
+  /**
+   * After an upgrade offer that is declined, node:http drops the requests that came with it, and
+   * does not report a body that is cut short.
+   */
+  #makeLast(): void {
+    const { socket } = this.#request;
+    this.#response.setHeader('connection', 'close');
+    socket.once('end', () => {
+      if (!this.#request.complete) socket.destroy();
+    });
   }
 
   #gather(chunk: Buffer): void {

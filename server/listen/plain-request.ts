@@ -32,6 +32,12 @@ const LEFT_TO_NODE: ReadonlySet<string> = new Set([
   'transfer-encoding',
   'upgrade',
 ]);
+/** Keep-alive is the default, and an offer of HTTP/2 is ignored. */
+const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
+  'connection: keep-alive',
+  'connection: upgrade, http2-settings',
+  'upgrade: h2c',
+]);
 
 /** Reads requests of one connection, whose heads are mostly the same. */
 export class PlainRequestReader {
@@ -76,7 +82,5 @@ function readHead(text: string): PlainHead | undefined {
 }
 
 function isForNode(name: string, value: string): boolean {
-  // Keep-alive is the default.
-  if (name === 'connection' && value.toLowerCase() === 'keep-alive') return false;
-  return LEFT_TO_NODE.has(name);
+  return LEFT_TO_NODE.has(name) && !WITHOUT_EFFECT.has(`${name}: ${value.toLowerCase()}`);
 }

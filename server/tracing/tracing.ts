@@ -2,7 +2,11 @@
 // sets the parent span. etcd: server/embed/config_tracing.go, and otelgrpc for the attributes.
 
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, type TextMapGetter } from '@opentelemetry/api';
-import { setGlobalErrorHandler, W3CTraceContextPropagator } from '@opentelemetry/core';
+import {
+  getNumberFromEnv,
+  setGlobalErrorHandler,
+  W3CTraceContextPropagator,
+} from '@opentelemetry/core';
 import { OTLPTraceExporter as GrpcExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import { OTLPTraceExporter as HttpExporter } from '@opentelemetry/exporter-trace-otlp-proto';
 import { resourceFromAttributes } from '@opentelemetry/resources';
@@ -42,6 +46,14 @@ const SERVER_FAILURES: ReadonlySet<GrpcStatusCode> = new Set([
   GrpcStatus.dataLoss,
 ]);
 
+/** OpenTelemetry's standard variables, which its SDK for Go reads and that for Node.js does not. */
+const BATCH_VARIABLES = {
+  maxQueueSize: 'OTEL_BSP_MAX_QUEUE_SIZE',
+  maxExportBatchSize: 'OTEL_BSP_MAX_EXPORT_BATCH_SIZE',
+  scheduledDelayMillis: 'OTEL_BSP_SCHEDULE_DELAY',
+  exportTimeoutMillis: 'OTEL_BSP_EXPORT_TIMEOUT',
+};
+
 const METADATA: TextMapGetter<AnyCall> = {
   get: (call, name) => call.metadata(name),
   keys: () => [],
@@ -61,7 +73,9 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
           ? new AlwaysOffSampler()
           : new TraceIdRatioBasedSampler(samplesPerMillion / MILLION),
     }),
-    spanProcessors: [new BatchSpanProcessor({ exporter: createExporter(config.address) })],
+    spanProcessors: [
+      new BatchSpanProcessor({ exporter: createExporter(config.address), ...batchSettings() }),
+    ],
   });
   const tracer = provider.getTracer('etcd');
   const propagator = new W3CTraceContextPropagator();
@@ -83,6 +97,14 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
     span.end(endMs);
   };
   return { onFinished, stop: () => stopWithin(provider) };
+}
+
+function batchSettings(): Record<string, number> {
+  const set = Object.entries(BATCH_VARIABLES).map(([name, variable]) => [
+    name,
+    getNumberFromEnv(variable),
+  ]);
+  return Object.fromEntries(set.filter(([, value]) => value !== undefined));
 }
 
 /** As in etcd, an address without a scheme uses gRPC without TLS. */

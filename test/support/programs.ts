@@ -1,5 +1,5 @@
 // Bundles the programs that tests start, as the build does. A bundle starts several times faster
-// than the sources through the loader, and is shared by all tests until a source file changes.
+// than the sources, and is shared by all tests until a source file changes.
 import { createHash } from 'node:crypto';
 import {
   existsSync,

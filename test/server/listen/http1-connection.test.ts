@@ -115,6 +115,27 @@ describe('a request in one piece and in two has the same answer', () => {
   });
 });
 
+describe('a client that offers HTTP/2', () => {
+  const OFFER = `${HOST}Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AA\r\n`;
+  const NEXT = `GET /next HTTP/1.1\r\n${HOST}Connection: close\r\n\r\n`;
+
+  test.each([
+    ['a length', 'Content-Length: 4\r\n\r\nbody', ['200', '200']],
+    ['chunks', 'Transfer-Encoding: chunked\r\n\r\n4\r\nbody\r\n0\r\n\r\n', ['200']],
+  ])('with %s has its next request answered, or its connection closed', async (_, rest, codes) => {
+    const socket = await dial(TELLING_HANDLER);
+    socket.write(`POST /a HTTP/1.1\r\n${OFFER}${rest}${NEXT}`);
+    const answers = (await socket.toArray()).join('');
+    expect(answers.match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(codes);
+  });
+
+  test('and leaves within its body is disconnected', async () => {
+    const socket = await dial(TELLING_HANDLER);
+    socket.end(`POST /a HTTP/1.1\r\n${OFFER}Content-Length: 4\r\n\r\nbo`);
+    expect(await socket.toArray()).toEqual([]);
+  });
+});
+
 describe('a client that', () => {
   test.each([
     ['the usual form', HOST],
