@@ -43,10 +43,14 @@ export function runTools(
     const { hash } = await member.client.maintenance.hashKv(member.url, 0);
 
     const volume = join(cluster.root, 'volume');
-    const tool = async (name: string, args: readonly string[]): Promise<string> => {
+    const tool = async (
+      name: string,
+      args: readonly string[],
+      program = 'etcd-ts-backup',
+    ): Promise<string> => {
       mkdirSync(volume);
       const cgroup = new Cgroup('tool', limitBytes);
-      const [shell = '', ...argv] = [...cgroup.prefix, join(ROOT, 'bin/etcd-ts-backup'), ...args];
+      const [shell = '', ...argv] = [...cgroup.prefix, join(ROOT, 'bin', program), ...args];
       const env = { ...process.env, ...credentials };
       let report = '';
       try {
@@ -72,6 +76,9 @@ export function runTools(
     strictEqual(member.cgroup.oomKills, 0, 'OOM kills');
     strictEqual(JSON.parse(await tool('restore', [...restore, saved.name])).hash, hash);
     strictEqual(JSON.parse(await tool('replay', [...restore, '--to-time=latest'])).hash, hash);
+    const swap = ['swap-back', `--data-dir=${member.dataDir}`];
+    const swapped = await tool('swap-back', swap, 'etcdutl');
+    ok(swapped.includes('is ready for Go etcd'), swapped);
     return peaks.join(', ');
   });
 }
