@@ -8,7 +8,7 @@ import type { Mutant } from './mutants.ts';
 
 const ANY = ['--members', '3', '--ticks', '150'];
 const RESUMED = 'Math.max(watcher.minRevision, revision + 1)';
-const SET_ASIDE = 'this.#setAside(watcher, events[0].modRevision);';
+const SET_ASIDE = 'this.#setAside(watcher, (events[0] as WatchEvent).modRevision);';
 
 export const ETCD_MUTANTS: Readonly<Record<string, Mutant>> = {
   'etcd-13766': {

@@ -2,14 +2,14 @@
 // puts one in while the sources are loaded. A run that finds nothing then says that schedules or
 // checks are too weak.
 
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { ETCD_MUTANTS } from './etcd-mutants.ts';
 
 export interface Mutant {
   /** What is wrong with it. */
   readonly what: string;
   readonly file: string;
-  /** Text of the file without its types; it must be there once. */
+  /** Text of the file; it must be there once. */
   readonly from: string;
   readonly to: string;
   /** The runs that find it (default: --plots). */
@@ -78,7 +78,7 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
   'damage-is-final': {
     what: 'a verdict of damage is never reviewed',
     file: 'server/repair/repair-machine.ts',
-    from: 'if (review.kind === "intact") return this.#clear();',
+    from: "if (review.kind === 'intact') return this.#clear();",
     to: 'if (review.kind === "intact" && before === "suspect") return this.#clear();',
     flags: MILD,
   },
@@ -134,7 +134,7 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
   'full-member-stays-connected': {
     what: 'a member that has stepped back drops messages, but keeps its connections',
     file: 'server/member/duties/space-duties.ts',
-    from: 'links.setSuspended(state === "out");',
+    from: "links.setSuspended(state === 'out');",
     to: 'if (state === "out") node.step = () => undefined; else delete node.step;',
     tests: PAIRS,
   },
@@ -214,5 +214,15 @@ export function putIn(name: string): void {
   // Test files share their process, and each of them asks.
   if (isPutIn) return;
   isPutIn = true;
-  register('./mutant-hooks.mjs', import.meta.url, { data: mutant });
+  registerHooks({
+    load: (url, context, nextLoad) => {
+      const loaded = nextLoad(url, context);
+      if (!url.endsWith(`/${mutant.file}`)) return loaded;
+      const parts = String(loaded.source).split(mutant.from);
+      if (parts.length !== 2) {
+        throw new Error(`${mutant.file} has ${parts.length - 1} times: ${mutant.from}`);
+      }
+      return { ...loaded, source: parts.join(mutant.to) };
+    },
+  });
 }
