@@ -99,12 +99,14 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
   return { onFinished, stop: () => stopWithin(provider) };
 }
 
+/** With batches of less than one span, the SDK would send empty ones without end. */
 function batchSettings(): Record<string, number> {
-  const set = Object.entries(BATCH_VARIABLES).map(([name, variable]) => [
-    name,
-    getNumberFromEnv(variable),
-  ]);
-  return Object.fromEntries(set.filter(([, value]) => value !== undefined));
+  const settings: Record<string, number> = {};
+  for (const [name, variable] of Object.entries(BATCH_VARIABLES)) {
+    const value = getNumberFromEnv(variable) ?? -1;
+    if (value >= (name === 'scheduledDelayMillis' ? 0 : 1)) settings[name] = value;
+  }
+  return settings;
 }
 
 /** As in etcd, an address without a scheme uses gRPC without TLS. */

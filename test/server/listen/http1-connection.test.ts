@@ -129,6 +129,12 @@ describe('a client that offers HTTP/2', () => {
     expect(answers.match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(codes);
   });
 
+  test('behind a request that is not answered yet gets both answers', async () => {
+    const socket = await dial(TELLING_HANDLER);
+    socket.write(`PUT /a HTTP/1.1\r\n${HOST}\r\nGET /b HTTP/1.1\r\n${OFFER}\r\n`);
+    expect((await socket.toArray()).join('').match(/HTTP\/1.1 200/g)).toHaveLength(2);
+  });
+
   test('and leaves within its body is disconnected', async () => {
     const socket = await dial(TELLING_HANDLER);
     socket.end(`POST /a HTTP/1.1\r\n${OFFER}Content-Length: 4\r\n\r\nbo`);

@@ -137,22 +137,31 @@ describe('a member that traces', () => {
     expect([count('shop-etcd'), count('infra0')]).toEqual([1, 1]);
   });
 
-  it('sends batches of the size that OTEL_BSP_MAX_EXPORT_BATCH_SIZE gives', async () => {
-    const collector = await httpCollector();
-    const member = await ServerProcess.prepare([
-      '--enable-distributed-tracing',
-      `--distributed-tracing-address=${collector.address}`,
-    ]);
-    try {
-      await member.restart({ OTEL_BSP_MAX_EXPORT_BATCH_SIZE: '1' });
-      for (const trace of [TRACE, OTHER_TRACE])
-        await read(member.endpoint, `00-${trace}-${CALLER}-01`);
-      await member.kill('SIGTERM');
-    } finally {
-      await member.remove();
-    }
-    expect(collector.received).toHaveLength(2);
-  });
+  it.each([
+    ['1', 2],
+    ['0.5', 1],
+  ])(
+    'with OTEL_BSP_MAX_EXPORT_BATCH_SIZE=%s sends two spans in %i requests',
+    async (size, count) => {
+      const collector = await httpCollector();
+      const member = await ServerProcess.prepare([
+        '--enable-distributed-tracing',
+        `--distributed-tracing-address=${collector.address}`,
+      ]);
+      try {
+        await member.restart({
+          OTEL_BSP_MAX_EXPORT_BATCH_SIZE: size,
+          OTEL_BSP_SCHEDULE_DELAY: '3600000',
+        });
+        for (const trace of [TRACE, OTHER_TRACE])
+          await read(member.endpoint, `00-${trace}-${CALLER}-01`);
+        await member.kill('SIGTERM');
+      } finally {
+        await member.remove();
+      }
+      expect(collector.received).toHaveLength(count);
+    },
+  );
 
   it('stops in time without a collector', async () => {
     const member = await ServerProcess.start([
