@@ -41,10 +41,13 @@ export async function runSystemd(tally: Tally): Promise<void> {
 }
 
 async function install(): Promise<void> {
+  // Node.js needs libatomic, which the node image lacks.
   await sh(`docker network create ${OWN}
+    atomic=$(ldd ${quoted(process.execPath)} | awk '/libatomic/ { print $3 }')
     for name in ${MACHINES.join(' ')}; do
       docker run -dt --name $name --hostname $name --network ${OWN} --privileged \
         --cgroupns private --tmpfs /tmp --tmpfs /run -v /var -v ${OWN}:/mnt ${FAULT_MOUNT} \
+        \${atomic:+-v "$atomic:/usr/lib/libatomic.so.1:ro"} \
         -v "$PWD:/opt/etcd-ts:ro" -v ${quoted(process.execPath)}:/usr/local/bin/node:ro ${NODE_IMAGE}
     done`);
   const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}';
