@@ -155,8 +155,11 @@ export class Stage {
     });
   }
 
+  /** Waits until the change is observed, or `ready` could answer for the cluster before it. */
   async patch(spec: Json): Promise<void> {
-    await this.#kube.patch(this.#clusterPath, { spec });
+    const { metadata } = await this.#kube.patch(this.#clusterPath, { spec });
+    const isSeen = () => this.cluster().metadata.generation >= metadata.generation;
+    await this.within(30_000, 'the change is observed', isSeen);
   }
 
   async annotate(annotations: Json): Promise<void> {
