@@ -73,6 +73,10 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
           ? new AlwaysOffSampler()
           : new TraceIdRatioBasedSampler(samplesPerMillion / MILLION),
     }),
+    spanLimits: {
+      attributeCountLimit: attributeLimit('COUNT'),
+      attributeValueLengthLimit: attributeLimit('VALUE_LENGTH'),
+    },
     spanProcessors: [
       new BatchSpanProcessor({ exporter: createExporter(config.address), ...batchSettings() }),
     ],
@@ -97,6 +101,12 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
     span.end(endMs);
   };
   return { onFinished, stop: () => stopWithin(provider) };
+}
+
+/** From the standard variables. A span has five attributes, so it needs no limit by default. */
+function attributeLimit(kind: 'COUNT' | 'VALUE_LENGTH'): number {
+  const name = `ATTRIBUTE_${kind}_LIMIT`;
+  return getNumberFromEnv(`OTEL_SPAN_${name}`) ?? getNumberFromEnv(`OTEL_${name}`) ?? Infinity;
 }
 
 /** With batches of less than one span, the SDK would send empty ones without end. */

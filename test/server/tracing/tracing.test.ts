@@ -163,6 +163,28 @@ describe('a member that traces', () => {
     },
   );
 
+  it.each([
+    [{}, true],
+    [{ OTEL_ATTRIBUTE_COUNT_LIMIT: '1' }, false],
+    [{ OTEL_ATTRIBUTE_COUNT_LIMIT: '1', OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT: '9' }, true],
+    [{ OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT: '4' }, false],
+  ])("with %j sends the caller's address: %s", async (env, isSent) => {
+    const collector = await httpCollector();
+    const member = await ServerProcess.prepare([
+      '--enable-distributed-tracing',
+      `--distributed-tracing-address=${collector.address}`,
+    ]);
+    try {
+      await member.restart(env);
+      await read(member.endpoint, `00-${TRACE}-${CALLER}-01`);
+      await member.kill('SIGTERM');
+    } finally {
+      await member.remove();
+    }
+    const bytes = Buffer.concat(collector.received);
+    expect([bytes.includes('KV/Range'), bytes.includes('127.0.0.1')]).toEqual([true, isSent]);
+  });
+
   it('stops in time without a collector', async () => {
     const member = await ServerProcess.start([
       '--enable-distributed-tracing',
