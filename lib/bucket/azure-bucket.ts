@@ -72,7 +72,7 @@ export class AzureBucket implements Bucket {
   async read(name: string): Promise<Readable> {
     try {
       const blob = await this.#blob(name);
-      const pieces = resumed(blob, await blob.download(), this.#address + name);
+      const pieces = resumed(blob, await blob.download(0, undefined, ONCE), this.#address + name);
       return Readable.from(pieces, { objectMode: false });
     } catch (error) {
       if (codeOf(error) !== FREE) throw explained(error, 'read', this.#address + name);
@@ -129,7 +129,13 @@ export class AzureBucket implements Bucket {
   }
 }
 
-/** The SDK gives up a download whose connection is reset. */
+/** The SDK would resume a download only five times in all, however long it is. */
+const ONCE = { maxRetryRequests: 0 };
+
+/** The names of the SDK's errors for a body that was reset, and for one that ended early. */
+const BROKEN_BODY: ReadonlySet<unknown> = new Set(['AbortError', 'Error']);
+
+/** Resumes a download for as long as it makes progress. */
 async function* resumed(
   blob: BlockBlobClient,
   first: BlobDownloadResponseParsed,
@@ -141,7 +147,7 @@ async function* resumed(
     let isYielding = false;
     try {
       const response =
-        attempt === 1 ? first : await blob.download(offset, undefined, { conditions });
+        attempt === 1 ? first : await blob.download(offset, undefined, { ...ONCE, conditions });
       for await (const piece of must(response.readableStreamBody, 'a download has a body')) {
         offset += piece.length;
         isYielding = true;
@@ -154,7 +160,7 @@ async function* resumed(
       // A reader that stops early throws into this generator.
       if (isYielding) throw error;
       if (offset - start >= PROGRESS_BYTES_MIN) attempt = 1;
-      if (attempt === ATTEMPTS_MAX || Object(error).name !== 'AbortError')
+      if (attempt === ATTEMPTS_MAX || !BROKEN_BODY.has(Object(error).name))
         throw explained(error, 'read', place);
     }
   }
