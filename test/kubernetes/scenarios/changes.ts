@@ -357,6 +357,8 @@ const memberServices: Scenario = {
     });
     await servicesAre('each member has a Service', () => stage.voters());
     await stage.scale(1);
+    await stage.ready(1);
+    await stage.leftNothing(1);
     await servicesAre('the Service of the member that left is gone', () => stage.voters());
     await stage.patch({ memberServices: null });
     await servicesAre('there are no such Services', () => []);

@@ -44,7 +44,7 @@ export async function runKamaji(space: Workspace): Promise<string> {
     await kamaji.asRoot(async ({ auth, kv, maintenance }) => {
       deepStrictEqual((await maintenance.status()).dbSizeQuota, QUOTA_BYTES);
       deepStrictEqual((await maintenance.alarms()).alarms, []);
-      deepStrictEqual((await auth.userList()).users, ['root', ...TENANTS]);
+      deepStrictEqual((await auth.userList()).users, ['etcd-ts-operator', 'root', ...TENANTS]);
       await rejects(kv.get('any', { revision: 1 }), /compacted/);
     });
     return summary;
