@@ -72,7 +72,10 @@ export class AzureBucket implements Bucket {
   async read(name: string): Promise<Readable> {
     try {
       const blob = await this.#blob(name);
-      const pieces = resumed(blob, await blob.download(0, undefined, ONCE), this.#address + name);
+      const first = await blob.download();
+      // The body may break before it is read. `resumed` then meets the error.
+      first.readableStreamBody?.on('error', () => undefined);
+      const pieces = resumed(blob, first, this.#address + name);
       return Readable.from(pieces, { objectMode: false });
     } catch (error) {
       if (codeOf(error) !== FREE) throw explained(error, 'read', this.#address + name);
@@ -129,13 +132,10 @@ export class AzureBucket implements Bucket {
   }
 }
 
-/** The SDK would resume a download only five times in all, however long it is. */
-const ONCE = { maxRetryRequests: 0 };
-
 /** The names of the SDK's errors for a body that was reset, and for one that ended early. */
 const BROKEN_BODY: ReadonlySet<unknown> = new Set(['AbortError', 'Error']);
 
-/** Resumes a download for as long as it makes progress. */
+/** Resumes a download for as long as it makes progress. The SDK does so at most five times. */
 async function* resumed(
   blob: BlockBlobClient,
   first: BlobDownloadResponseParsed,
@@ -147,7 +147,9 @@ async function* resumed(
     let isYielding = false;
     try {
       const response =
-        attempt === 1 ? first : await blob.download(offset, undefined, { ...ONCE, conditions });
+        attempt === 1 ? first : await blob.download(offset, undefined, { conditions });
+      if (offset > 0 && !response.contentRange?.startsWith(`bytes ${offset}-`))
+        throw new RangeError('the answer ignores the range');
       for await (const piece of must(response.readableStreamBody, 'a download has a body')) {
         offset += piece.length;
         isYielding = true;

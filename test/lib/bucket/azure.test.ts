@@ -108,8 +108,8 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     );
   });
 
-  it('survives a lost response to a commit, and a download that breaks off nine times', async () => {
-    const faults = new Set(['commit', 'GET']);
+  /** A bucket behind a relay that breaks each download off after 100,000 bytes. */
+  async function openBreaking(faults: Set<string>, ignoresRanges = false) {
     const relay = createServer((incoming, response) => {
       const { method = '', url: path = '', headers } = incoming;
       const target = { host: '127.0.0.1', port: azurite.port, ca: azurite.ca };
@@ -117,6 +117,7 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
         request({ ...target, method, path, headers }, async (answer) => {
           const body = await buffer(answer);
           if (path.includes('blocklist') && faults.delete('commit')) return response.destroy();
+          if (ignoresRanges) delete answer.headers['content-range'];
           response.writeHead(answer.statusCode ?? 502, answer.headers);
           if (method !== 'GET' || body.length <= 100_000) return response.end(body);
           faults.delete(method);
@@ -127,7 +128,18 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     await once(relay.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => relay.close().closeAllConnections());
     const endpoint = `http://127.0.0.1:${(relay.address() as AddressInfo).port}/${azurite.options.account}`;
-    const [bucket, bytes] = [await open(azurite.credentials, { endpoint }), randomBytes(1_000_000)];
+    return await open(azurite.credentials, { endpoint });
+  }
+
+  it('refuses the rest of a download if the answer does not name its range', async () => {
+    const bucket = await openBreaking(new Set(), true);
+    await putBytes(bucket, 'no-range', randomBytes(1_000_000));
+    await expect(readBytes(bucket, 'no-range')).rejects.toThrow('ignores the range');
+  });
+
+  it('survives a lost response to a commit, and a download that breaks off nine times', async () => {
+    const faults = new Set(['commit', 'GET']);
+    const [bucket, bytes] = [await openBreaking(faults), randomBytes(1_000_000)];
     await bucket.put('faults', { sizeBytes: bytes.length, read: () => Readable.from([bytes]) });
     expect([bytes.equals(await readBytes(bucket, 'faults')), faults.size]).toEqual([true, 0]);
   });
