@@ -36,11 +36,12 @@ async function erase(site: Site): Promise<void> {
     // As a repair leaves its damaged files.
     await machine.sh(`cd /var/lib/etcd/member; mkdir -p rocks/aside; cp rocks/0*/*.log rocks/aside
 for file in wal/*.wal; do cp "$file" "$file.broken"; done`);
-    deepStrictEqual(await holders(machine, '/var/lib/etcd'), [
-      'member/rocks',
-      'member/rocks/aside',
-      'member/wal',
-    ]);
+    // The leader has further copies while it makes and verifies the archive's first base.
+    await until('only the store and the log have it', async () => {
+      const found = await holders(machine, '/var/lib/etcd');
+      deepStrictEqual(found, ['member/rocks', 'member/rocks/aside', 'member/wal']);
+      return true;
+    });
   }
   await first.follow(BLOCKS.online, () => cluster.check());
   for (const machine of members) {
