@@ -148,13 +148,7 @@ async function* resumed(
     try {
       const response =
         attempt === 1 ? first : await blob.download(offset, undefined, { conditions });
-      const body = must(response.readableStreamBody, 'a download has a body') as Readable;
-      if (offset > 0 && !response.contentRange?.startsWith(`bytes ${offset}-`)) {
-        // The SDK would go on downloading it, and fail where nobody listens.
-        body.on('error', () => undefined).destroy();
-        throw new RangeError('the answer ignores the range');
-      }
-      for await (const piece of body) {
+      for await (const piece of must(response.readableStreamBody, 'a download has a body')) {
         offset += piece.length;
         isYielding = true;
         // The stream has no encoding, so its pieces are bytes.

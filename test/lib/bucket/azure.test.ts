@@ -10,6 +10,7 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { BucketOptions } from '../../../lib/base/bucket-options.ts';
@@ -108,16 +109,26 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     );
   });
 
-  /** A bucket behind a relay that breaks each download off after 100,000 bytes. */
-  async function openBreaking(faults: Set<string>, ignoresRanges = false) {
+  /**
+   * A bucket behind a relay that breaks each download off after 100,000 bytes. The relay answers
+   * one of the requests for a range with the whole blob, as a cache may.
+   */
+  async function openBreaking(faults: Set<string>, ignoredRange = 0) {
+    let ranges = 0;
+    let whole = { headers: {}, body: Buffer.alloc(0) };
     const relay = createServer((incoming, response) => {
       const { method = '', url: path = '', headers } = incoming;
+      if ('x-ms-range' in headers && ++ranges === ignoredRange) {
+        response.writeHead(200, whole.headers);
+        return response.write(whole.body.subarray(0, 100_000), () => response.destroy());
+      }
       const target = { host: '127.0.0.1', port: azurite.port, ca: azurite.ca };
-      incoming.pipe(
+      return incoming.pipe(
         request({ ...target, method, path, headers }, async (answer) => {
           const body = await buffer(answer);
           if (path.includes('blocklist') && faults.delete('commit')) return response.destroy();
-          if (ignoresRanges) delete answer.headers['content-range'];
+          if (method === 'GET' && answer.statusCode === 200)
+            whole = { headers: answer.headers, body };
           response.writeHead(answer.statusCode ?? 502, answer.headers);
           if (method !== 'GET' || body.length <= 100_000) return response.end(body);
           faults.delete(method);
@@ -131,10 +142,29 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     return await open(azurite.credentials, { endpoint });
   }
 
-  it('refuses the rest of a download if the answer does not name its range', async () => {
-    const bucket = await openBreaking(new Set(), true);
-    await putBytes(bucket, 'no-range', randomBytes(1_000_000));
-    await expect(readBytes(bucket, 'no-range')).rejects.toThrow('ignores the range');
+  // The SDK makes the first five requests for a range, and we make the sixth.
+  it.each([1, 5, 6, 7])('ends a download whose range %i is ignored', async (ignoredRange) => {
+    const [bucket, name] = [await openBreaking(new Set(), ignoredRange), `range-${ignoredRange}`];
+    await putBytes(bucket, name, randomBytes(1_000_000));
+    await expect(readBytes(bucket, name)).rejects.toThrow('ignores the range');
+  });
+
+  it('gives a late reader the error of a download that failed before the first read', async () => {
+    const bucket = await openBreaking(new Set(), 1);
+    await putBytes(bucket, 'late', randomBytes(1_000_000));
+    const body = await bucket.read('late');
+    // Closing the bucket resets the connection.
+    bucket.close();
+    await bucket.find('late');
+    await expect(buffer(body)).rejects.toThrow('ignores the range');
+  });
+
+  it('gives a slow reader all of a download that breaks off nine times', async () => {
+    const [bucket, bytes] = [await openBreaking(new Set()), randomBytes(1_000_000)];
+    await putBytes(bucket, 'slow', bytes);
+    const pieces = [];
+    for await (const piece of await bucket.read('slow')) pieces.push(await setTimeout(20, piece));
+    expect(bytes.equals(Buffer.concat(pieces))).toBe(true);
   });
 
   it('survives a lost response to a commit, and a download that breaks off nine times', async () => {
