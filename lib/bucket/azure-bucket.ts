@@ -2,15 +2,11 @@
 // blocks is committed, on the condition that the name is free.
 
 import { createHash, randomUUID } from 'node:crypto';
-import { Readable } from 'node:stream';
-import type {
-  BlobDownloadResponseParsed,
-  BlobGetPropertiesResponse,
-  BlockBlobClient,
-} from '@azure/storage-blob';
-import { must } from '../base/assert.ts';
+import type { Readable } from 'node:stream';
+import type { BlobGetPropertiesResponse, BlockBlobClient } from '@azure/storage-blob';
 import { blocksOf } from '../process/blocks.ts';
 import { AzureClient } from './azure-client.ts';
+import { resumable } from './azure-download.ts';
 import { codeOf, explained } from './azure-error.ts';
 import {
   type Bucket,
@@ -22,7 +18,7 @@ import {
   taken,
 } from './bucket.ts';
 import { checkedBytes, ownMark } from './checked-bytes.ts';
-import { ATTEMPTS_MAX, AZURE_BLOCK_BYTES, AZURE_PAGE_FILES, PROGRESS_BYTES_MIN } from './limits.ts';
+import { AZURE_BLOCK_BYTES, AZURE_PAGE_FILES } from './limits.ts';
 import { sortedByName } from './sorted-names.ts';
 
 const FREE = 'BlobNotFound';
@@ -39,6 +35,7 @@ export class AzureBucket implements Bucket {
   /** Empty, or with a slash at its end. */
   readonly #prefix: string;
   readonly #address: string;
+  readonly #closed = new AbortController();
 
   constructor(place: BucketPlace) {
     this.#client = new AzureClient(place);
@@ -72,11 +69,7 @@ export class AzureBucket implements Bucket {
   async read(name: string): Promise<Readable> {
     try {
       const blob = await this.#blob(name);
-      const first = await blob.download();
-      // The body may break before it is read. `resumed` then meets the error.
-      first.readableStreamBody?.on('error', () => undefined);
-      const pieces = resumed(blob, first, this.#address + name);
-      return Readable.from(pieces, { objectMode: false });
+      return await resumable({ blob, place: this.#address + name, closed: this.#closed.signal });
     } catch (error) {
       if (codeOf(error) !== FREE) throw explained(error, 'read', this.#address + name);
     }
@@ -114,6 +107,7 @@ export class AzureBucket implements Bucket {
   }
 
   close(): void {
+    this.#closed.abort();
     this.#client.close();
   }
 
@@ -128,40 +122,6 @@ export class AzureBucket implements Bucket {
     } catch (error) {
       if (codeOf(error) === FREE) return undefined;
       throw explained(error, 'read', this.#address + name);
-    }
-  }
-}
-
-/** The names of the SDK's errors for a body that was reset, and for one that ended early. */
-const BROKEN_BODY: ReadonlySet<unknown> = new Set(['AbortError', 'Error']);
-
-/** Resumes a download for as long as it makes progress. The SDK does so at most five times. */
-async function* resumed(
-  blob: BlockBlobClient,
-  first: BlobDownloadResponseParsed,
-  place: string,
-): AsyncGenerator<Uint8Array> {
-  const conditions = { ifMatch: first.etag ?? '*' };
-  for (let [attempt, offset] = [1, 0]; ; attempt++) {
-    const start = offset;
-    let isYielding = false;
-    try {
-      const response =
-        attempt === 1 ? first : await blob.download(offset, undefined, { conditions });
-      for await (const piece of must(response.readableStreamBody, 'a download has a body')) {
-        offset += piece.length;
-        isYielding = true;
-        // The stream has no encoding, so its pieces are bytes.
-        yield piece as Buffer;
-        isYielding = false;
-      }
-      return;
-    } catch (error) {
-      // A reader that stops early throws into this generator.
-      if (isYielding) throw error;
-      if (offset - start >= PROGRESS_BYTES_MIN) attempt = 1;
-      if (attempt === ATTEMPTS_MAX || !BROKEN_BODY.has(Object(error).name))
-        throw explained(error, 'read', place);
     }
   }
 }

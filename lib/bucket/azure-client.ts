@@ -5,7 +5,6 @@ import type { Agent } from 'node:http';
 import { join } from 'node:path';
 import { ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import { decodeText } from '../process/text-file.ts';
-import { RANGE_CHECK } from './azure-range-check.ts';
 import { BucketError, type BucketPlace } from './bucket.ts';
 import { ATTEMPTS_MAX, AZURE_RETRY_MS } from './limits.ts';
 import { openAgent, readAuthority } from './store-agent.ts';
@@ -79,7 +78,7 @@ export class AzureClient {
     this.#agent ??= openAgent(protocol, ca);
     const transport = { agent: this.#agent, proxyOptions: UNUSED_PROXY };
     const retryOptions = { maxTries: ATTEMPTS_MAX, retryDelayInMs: AZURE_RETRY_MS };
-    const options = { ...transport, retryOptions, additionalPolicies: [RANGE_CHECK] };
+    const options = { ...transport, retryOptions };
     if (key !== '')
       return new ContainerClient(href, new StorageSharedKeyCredential(this.#account, key), options);
     // The portal offers the token alone, with a question mark, and as a whole URL.

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,7 @@ import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { BucketOptions } from '../../../lib/base/bucket-options.ts';
 import { AzureClient } from '../../../lib/bucket/azure-client.ts';
-import { AZURE_PAGE_FILES } from '../../../lib/bucket/limits.ts';
+import { ATTEMPTS_MAX, AZURE_PAGE_FILES } from '../../../lib/bucket/limits.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
 import { namesOf, putBytes, readBytes } from '../../../server/archive/bucket-bytes.ts';
 import { type Azurite, CONTAINER, startAzurite } from '../../support/azurite.ts';
@@ -109,30 +109,37 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     );
   });
 
-  /**
-   * A bucket behind a relay that breaks each download off after 100,000 bytes. The relay answers
-   * one of the requests for a range with the whole blob, as a cache may.
-   */
-  async function openBreaking(faults: Set<string>, ignoredRange = 0) {
-    let ranges = 0;
-    let whole = { headers: {}, body: Buffer.alloc(0) };
+  interface Answer {
+    status: number;
+    headers: IncomingHttpHeaders;
+    body: Buffer;
+    /** The connection is reset after so many bytes of a download. */
+    limit: number;
+  }
+
+  /** A bucket behind a relay that breaks each download off. `alter` changes the answer to a GET. */
+  async function openBreaking(
+    faults: Set<string>,
+    alter: (count: number, answer: Answer) => Partial<Answer> = () => ({}),
+  ) {
+    let count = 0;
     const relay = createServer((incoming, response) => {
       const { method = '', url: path = '', headers } = incoming;
-      if ('x-ms-range' in headers && ++ranges === ignoredRange) {
-        response.writeHead(200, whole.headers);
-        return response.write(whole.body.subarray(0, 100_000), () => response.destroy());
-      }
       const target = { host: '127.0.0.1', port: azurite.port, ca: azurite.ca };
-      return incoming.pipe(
-        request({ ...target, method, path, headers }, async (answer) => {
-          const body = await buffer(answer);
+      incoming.pipe(
+        request({ ...target, method, path, headers }, async (stored) => {
+          const [status, body] = [stored.statusCode ?? 502, await buffer(stored)];
           if (path.includes('blocklist') && faults.delete('commit')) return response.destroy();
-          if (method === 'GET' && answer.statusCode === 200)
-            whole = { headers: answer.headers, body };
-          response.writeHead(answer.statusCode ?? 502, answer.headers);
-          if (method !== 'GET' || body.length <= 100_000) return response.end(body);
+          if (method !== 'GET') return response.writeHead(status, stored.headers).end(body);
+          const plain = { status, headers: stored.headers, body, limit: 100_000 };
+          const answer = { ...plain, ...alter(++count, plain) };
+          response.writeHead(answer.status, {
+            ...answer.headers,
+            'content-length': answer.body.length,
+          });
+          if (answer.body.length <= answer.limit) return response.end(answer.body);
           faults.delete(method);
-          return response.write(body.subarray(0, 100_000), () => response.destroy());
+          return response.write(answer.body.subarray(0, answer.limit), () => response.destroy());
         }),
       );
     });
@@ -142,21 +149,44 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     return await open(azurite.credentials, { endpoint });
   }
 
-  // The SDK makes the first five requests for a range, and we make the sixth.
-  it.each([1, 5, 6, 7])('ends a download whose range %i is ignored', async (ignoredRange) => {
-    const [bucket, name] = [await openBreaking(new Set(), ignoredRange), `range-${ignoredRange}`];
-    await putBytes(bucket, name, randomBytes(1_000_000));
-    await expect(readBytes(bucket, name)).rejects.toThrow('ignores the range');
+  it.each([
+    ['the whole blob', 100_000, 'ignores the range', { 'content-range': '' }],
+    ['another file', 100_000, 'another file', { etag: '"other"' }],
+    ['a page in place of its first bytes', 0, 'another file', { etag: '"page"' }],
+  ])('does not continue a download with %s', async (name, limit, message, headers) => {
+    const bucket = await openBreaking(new Set(), (count, answer) =>
+      count === 1 ? { limit } : { headers: { ...answer.headers, ...headers } },
+    );
+    await putBytes(bucket, name.replaceAll(' ', '-'), randomBytes(1_000_000));
+    await expect(readBytes(bucket, name.replaceAll(' ', '-'))).rejects.toThrow(message);
   });
 
-  it('gives a late reader the error of a download that failed before the first read', async () => {
-    const bucket = await openBreaking(new Set(), 1);
+  it('continues a download whose ranges are answered in part', async () => {
+    const bucket = await openBreaking(new Set(), (count, { body }) =>
+      count === 1 ? {} : { body: body.subarray(0, 100_000) },
+    );
+    const bytes = randomBytes(1_000_000);
+    await putBytes(bucket, 'parts', bytes);
+    expect(bytes.equals(await readBytes(bucket, 'parts'))).toBe(true);
+  });
+
+  it('gives up a download without progress', async () => {
+    const alter = vi.fn(() => ({ limit: 0 }));
+    const bucket = await openBreaking(new Set(), alter);
+    await putBytes(bucket, 'stuck', randomBytes(1_000_000));
+    await expect(readBytes(bucket, 'stuck')).rejects.toThrow('broke off after 0 of 1000000 bytes');
+    expect(alter).toHaveBeenCalledTimes(ATTEMPTS_MAX);
+  });
+
+  it('ends a download that nobody has read yet when the bucket is closed', async () => {
+    const alter = vi.fn(() => ({}));
+    const bucket = await openBreaking(new Set(), alter);
     await putBytes(bucket, 'late', randomBytes(1_000_000));
     const body = await bucket.read('late');
-    // Closing the bucket resets the connection.
     bucket.close();
     await bucket.find('late');
-    await expect(buffer(body)).rejects.toThrow('ignores the range');
+    await expect(buffer(body)).rejects.toThrow('broke off');
+    expect(alter).toHaveBeenCalledOnce();
   });
 
   it('gives a slow reader all of a download that breaks off nine times', async () => {
