@@ -14,11 +14,19 @@ export interface Download {
   readonly closed: AbortSignal;
 }
 
-/** The whole blob. Destroying the stream closes its connection. */
+/** The blob as the first response describes it. */
+interface Version {
+  readonly sizeBytes: number;
+  readonly etag: string;
+}
+
+/** The whole blob. */
 export async function resumable(download: Download): Promise<Readable> {
   const first = await download.blob.download(0, undefined, { maxRetryRequests: 0 });
   const body = bodyOf(first);
-  const whole = Readable.from(piecesOf(download, first, body), { objectMode: false });
+  const { contentLength: sizeBytes = Number.NaN, etag = '' } = first;
+  if (Number.isNaN(sizeBytes)) refuse(body, 'the answer has no Content-Length');
+  const whole = Readable.from(piecesOf(download, { sizeBytes, etag }, body), { objectMode: false });
   return whole.once('close', () => body.destroy());
 }
 
@@ -31,10 +39,10 @@ function bodyOf({ readableStreamBody }: BlobDownloadResponseParsed): Readable {
 
 async function* piecesOf(
   download: Download,
-  first: BlobDownloadResponseParsed,
+  version: Version,
   firstBody: Readable,
 ): AsyncGenerator<Uint8Array> {
-  const sizeBytes = must(first.contentLength, 'the SDK refuses a response without a length');
+  const { sizeBytes } = version;
   for (let [attempt, offset, body] = [1, 0, firstBody]; ; attempt++) {
     const start = offset;
     for await (const piece of untilBroken(body)) {
@@ -48,7 +56,7 @@ async function* piecesOf(
     try {
       if (attempt === ATTEMPTS_MAX || download.closed.aborted)
         throw new Error(`the download broke off after ${offset} of ${sizeBytes} bytes`);
-      body = await restOf(download.blob, first, offset);
+      body = await restOf(download.blob, version, offset);
     } catch (error) {
       throw explained(error, 'read', download.place);
     }
@@ -64,16 +72,23 @@ async function* untilBroken(body: Readable): AsyncGenerator<Uint8Array> {
 }
 
 /** A gateway may answer with the whole blob, or with a page of its own. */
-async function restOf(
-  blob: BlockBlobClient,
-  first: BlobDownloadResponseParsed,
-  offset: number,
-): Promise<Readable> {
-  const conditions = { ifMatch: must(first.etag, 'the SDK refuses a response without an ETag') };
+async function restOf(blob: BlockBlobClient, version: Version, offset: number): Promise<Readable> {
+  const conditions = { ifMatch: version.etag };
   const rest = await blob.download(offset, undefined, { conditions, maxRetryRequests: 0 });
   const body = bodyOf(rest);
   const isInPlace = offset === 0 || rest.contentRange?.startsWith(`bytes ${offset}-`);
-  if (isInPlace && rest.etag === first.etag) return body;
+  const fits = offset + Number(rest.contentLength) <= version.sizeBytes;
+  if (!isInPlace || !fits) refuse(body, 'the answer ignores the range');
+  if (bare(rest.etag) !== bare(version.etag)) refuse(body, 'the answer is of another file');
+  return body;
+}
+
+/** A gateway may weaken an ETag, or drop its quotes. */
+function bare(etag = ''): string {
+  return etag.replace(/^W\/|"/g, '');
+}
+
+function refuse(body: Readable, reason: string): never {
   body.destroy();
-  throw new Error(isInPlace ? 'the answer is of another file' : 'the answer ignores the range');
+  throw new Error(reason);
 }

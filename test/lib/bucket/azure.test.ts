@@ -161,10 +161,19 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     await expect(readBytes(bucket, name.replaceAll(' ', '-'))).rejects.toThrow(message);
   });
 
-  it('continues a download whose ranges are answered in part', async () => {
-    const bucket = await openBreaking(new Set(), (count, { body }) =>
-      count === 1 ? {} : { body: body.subarray(0, 100_000) },
+  it('does not continue a download with more than its rest', async () => {
+    const bucket = await openBreaking(new Set(), (count) =>
+      count === 1 ? {} : { body: Buffer.alloc(1_000_000), limit: 900_000 },
     );
+    await putBytes(bucket, 'long', randomBytes(1_000_000));
+    await expect(readBytes(bucket, 'long')).rejects.toThrow('ignores the range');
+  });
+
+  it('continues a download whose ranges are answered in part, with a weak ETag', async () => {
+    const bucket = await openBreaking(new Set(), (count, { body, headers }) => {
+      const weak = { ...headers, etag: `W/${headers.etag}` };
+      return count === 1 ? {} : { body: body.subarray(0, 100_000), headers: weak };
+    });
     const bytes = randomBytes(1_000_000);
     await putBytes(bucket, 'parts', bytes);
     expect(bytes.equals(await readBytes(bucket, 'parts'))).toBe(true);
