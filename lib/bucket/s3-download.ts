@@ -29,7 +29,7 @@ export function resumable({ body, etag, get, explain, closed }: Download): Reada
     if (attempts++ === ATTEMPTS_MAX || etag === undefined || closed.aborted) throw cause;
     const { Body, ContentRange = '' } = await get({ Range: `bytes=${offset}-`, IfMatch: etag });
     if (!(Body instanceof Readable)) throw cause;
-    if (!whole.destroyed && ContentRange.startsWith(`bytes ${offset}-`)) return follow(Body);
+    if (!whole.destroyed && isRest(ContentRange, offset)) return follow(Body);
     Body.destroy();
     throw cause;
   };
@@ -53,4 +53,10 @@ export function resumable({ body, etag, get, explain, closed }: Download): Reada
   follow(body);
   // The reader may not listen for errors yet, and finds one when it begins to read.
   return whole.on('error', () => undefined).once('close', () => current.destroy());
+}
+
+/** A gateway may ignore a range, or answer only a part of it. A size of "*" is unknown. */
+function isRest(contentRange: string, offset: number): boolean {
+  const [, first, last, size] = /^bytes (\d+)-(\d+)\/(\d+|\*)/.exec(contentRange) ?? [];
+  return Number(first) === offset && (size === '*' || Number(last) + 1 === Number(size));
 }

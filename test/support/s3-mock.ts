@@ -66,6 +66,8 @@ export class S3Mock {
   cutsAnswerAt: (request: S3Request) => number | undefined = () => undefined;
   /** Without this it answers a request for a range with the whole object. */
   hasRanges = true;
+  /** It answers a longer range in part. */
+  rangeBytesMax = Number.POSITIVE_INFINITY;
   readonly #server: Server;
   readonly #scheme: string;
 
@@ -154,10 +156,10 @@ export class S3Mock {
     const etag = `"${sha256}"`;
     if ((asked['if-match'] ?? etag) !== etag) return refusal(412, 'PreconditionFailed');
     const from = this.hasRanges ? /^bytes=(\d+)-$/.exec(asked.range ?? '')?.[1] : undefined;
-    const body = bytes.subarray(Number(from ?? 0));
+    const body = from === undefined ? bytes : bytes.subarray(+from, +from + this.rangeBytesMax);
     const headers = { etag, 'content-length': body.length, 'x-amz-meta-sha256': sha256 };
     if (from === undefined) return { headers, body };
-    const range = `bytes ${from}-${bytes.length - 1}/${bytes.length}`;
+    const range = `bytes ${from}-${+from + body.length - 1}/${bytes.length}`;
     return { status: 206, headers: { ...headers, 'content-range': range }, body };
   }
 

@@ -152,6 +152,11 @@ describe('a download whose connection breaks', () => {
     expect(s3.requests).toHaveLength(2);
   });
 
+  it('fails if the server answers only a part of the range', async () => {
+    s3.rangeBytesMax = 100_000;
+    await expect(download()).rejects.toThrow('aborted');
+  });
+
   it('ends when the bucket is closed', async () => {
     const bucket = await open();
     s3.cutsAnswerAt = () => undefined;
