@@ -76,7 +76,7 @@ it("the figures in the READMEs' sentences are the published ones", () => {
   const pauses = medians('kubernetes', 'leader killed: pause ms');
   const [ours, theirs] = pauses.map((ms) => (ms / 1000).toFixed(1));
   const busy = ratio('busy-writers-1', '200 writers: writes with their events, /s');
-  const puts = [ratio('tool-put-large'), ratio('tool-put-features')];
+  const puts = [ratio('tool-put-large'), ratio('tool-put-features')].sort();
   const [memory, list] = [ratio('everyday', 'anonymous MB'), ratio('tool-list-scattered')];
   for (const [english, translated] of [
     [`${ours} s instead of etcd's ${theirs} s`, `${ours} 秒，etcd 为 ${theirs} 秒`],
