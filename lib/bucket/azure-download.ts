@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import type { BlobDownloadResponseParsed, BlockBlobClient } from '@azure/storage-blob';
 import { must } from '../base/assert.ts';
 import { explained } from './azure-error.ts';
+import { isSameEtag } from './etag.ts';
 import { ATTEMPTS_MAX, PROGRESS_BYTES_MIN } from './limits.ts';
 
 export interface Download {
@@ -79,13 +80,8 @@ async function restOf(blob: BlockBlobClient, version: Version, offset: number): 
   const isInPlace = offset === 0 || rest.contentRange?.startsWith(`bytes ${offset}-`);
   const fits = offset + Number(rest.contentLength) <= version.sizeBytes;
   if (!isInPlace || !fits) refuse(body, 'the answer ignores the range');
-  if (bare(rest.etag) !== bare(version.etag)) refuse(body, 'the answer is of another file');
+  if (!isSameEtag(rest.etag ?? '', version.etag)) refuse(body, 'the answer is of another file');
   return body;
-}
-
-/** A gateway may weaken an ETag, or drop its quotes. */
-function bare(etag = ''): string {
-  return etag.replace(/^W\/|"/g, '');
 }
 
 function refuse(body: Readable, reason: string): never {

@@ -95,11 +95,12 @@ export class S3Bucket implements Bucket {
   async read(name: string): Promise<Readable> {
     try {
       const [key, client] = [this.#key(name), await this.#client()];
-      const { Body, ETag } = await client.send(new GetObjectCommand(key));
+      const { Body, ETag, ContentLength } = await client.send(new GetObjectCommand(key));
       if (!(Body instanceof Readable)) throw new BucketError('damaged', `${name} has no content`);
       return resumable({
         body: Body,
         etag: ETag,
+        sizeBytes: ContentLength,
         get: (rest) => client.send(new GetObjectCommand({ ...key, ...rest })),
         explain: (error) => this.#explained(error, name),
         closed: this.#closing.signal,

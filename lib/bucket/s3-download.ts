@@ -4,6 +4,7 @@
 import { PassThrough, Readable } from 'node:stream';
 import type { GetObjectCommandOutput, GetObjectRequest } from '@aws-sdk/client-s3';
 import { asError } from '../base/message-of.ts';
+import { isSameEtag } from './etag.ts';
 import { ATTEMPTS_MAX, PROGRESS_BYTES_MIN } from './limits.ts';
 import { noteOperation } from './s3-error.ts';
 
@@ -11,6 +12,7 @@ export interface Download {
   /** The body of the first response. */
   readonly body: Readable;
   readonly etag: string | undefined;
+  readonly sizeBytes: number | undefined;
   readonly get: (
     rest: Pick<GetObjectRequest, 'Range' | 'IfMatch'>,
   ) => Promise<GetObjectCommandOutput>;
@@ -20,16 +22,20 @@ export interface Download {
 }
 
 /** The whole object. Destroying the stream closes its connection. */
-export function resumable({ body, etag, get, explain, closed }: Download): Readable {
+export function resumable({ body, etag, sizeBytes, get, explain, closed }: Download): Readable {
   const whole = new PassThrough();
   let [current, attempts, offset] = [body, 1, 0];
   const resume = async (cause: Error): Promise<void> => {
     noteOperation(cause, 'GetObject');
     // Without an ETag, the rest could come from another file of the same name.
     if (attempts++ === ATTEMPTS_MAX || etag === undefined || closed.aborted) throw cause;
-    const { Body, ContentRange = '' } = await get({ Range: `bytes=${offset}-`, IfMatch: etag });
+    const rest = await get({ Range: `bytes=${offset}-`, IfMatch: etag });
+    const { Body, ContentRange = '', ContentLength = 0, ETag = etag } = rest;
     if (!(Body instanceof Readable)) throw cause;
-    if (!whole.destroyed && isRest(ContentRange, offset)) return follow(Body);
+    // A gateway may ignore the range or the condition.
+    const fits = sizeBytes === undefined || offset + ContentLength <= sizeBytes;
+    const isRest = fits && ContentRange.startsWith(`bytes ${offset}-`) && isSameEtag(ETag, etag);
+    if (!whole.destroyed && isRest) return follow(Body);
     Body.destroy();
     throw cause;
   };
@@ -40,23 +46,21 @@ export function resumable({ body, etag, get, explain, closed }: Download): Reada
   const follow = (next: Readable): void => {
     current = next;
     const start = offset;
-    next.pipe(whole);
+    next.pipe(whole, { end: false });
     next.on('data', (piece: Uint8Array) => {
       offset += piece.length;
     });
-    next.once('error', (cause) => {
+    const onBreak = (cause: Error): void => {
       next.unpipe(whole);
       if (offset - start >= PROGRESS_BYTES_MIN) attempts = 1;
       if (!whole.destroyed) resume(cause).catch(fail);
+    };
+    next.once('error', onBreak).once('end', () => {
+      if (offset === (sizeBytes ?? offset)) whole.end();
+      else onBreak(new Error(`the download ended after ${offset} of ${sizeBytes} bytes`));
     });
   };
   follow(body);
   // The reader may not listen for errors yet, and finds one when it begins to read.
   return whole.on('error', () => undefined).once('close', () => current.destroy());
-}
-
-/** A gateway may ignore a range, or answer only a part of it. A size of "*" is unknown. */
-function isRest(contentRange: string, offset: number): boolean {
-  const [, first, last, size] = /^bytes (\d+)-(\d+)\/(\d+|\*)/.exec(contentRange) ?? [];
-  return Number(first) === offset && (size === '*' || Number(last) + 1 === Number(size));
 }

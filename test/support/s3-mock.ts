@@ -66,6 +66,7 @@ export class S3Mock {
   cutsAnswerAt: (request: S3Request) => number | undefined = () => undefined;
   /** Without this it answers a request for a range with the whole object. */
   hasRanges = true;
+  hasIfMatch = true;
   /** It answers a longer range in part. */
   rangeBytesMax = Number.POSITIVE_INFINITY;
   readonly #server: Server;
@@ -154,7 +155,8 @@ export class S3Mock {
 
   #download({ bytes, sha256 }: StoredObject, asked: IncomingHttpHeaders): Answer {
     const etag = `"${sha256}"`;
-    if ((asked['if-match'] ?? etag) !== etag) return refusal(412, 'PreconditionFailed');
+    if (this.hasIfMatch && (asked['if-match'] ?? etag) !== etag)
+      return refusal(412, 'PreconditionFailed');
     const from = this.hasRanges ? /^bytes=(\d+)-$/.exec(asked.range ?? '')?.[1] : undefined;
     const body = from === undefined ? bytes : bytes.subarray(+from, +from + this.rangeBytesMax);
     const headers = { etag, 'content-length': body.length, 'x-amz-meta-sha256': sha256 };

@@ -121,6 +121,12 @@ describe('a download whose connection breaks', () => {
     s3.cutsAnswerAt = () => (s3.requests.length <= 2 ? 300_000 : undefined);
   });
 
+  it('does not take an empty file for a break', async () => {
+    s3.objects.set('p/x', { bytes: Buffer.alloc(0), sha256: 'empty' });
+    s3.cutsAnswerAt = () => undefined;
+    expect([(await download()).length, s3.requests.length]).toEqual([0, 1]);
+  });
+
   it('continues where it stopped', async () => {
     expect((await download()).equals(bytes)).toBe(true);
     expect(s3.requests).toHaveLength(3);
@@ -138,12 +144,16 @@ describe('a download whose connection breaks', () => {
     expect(s3.requests).toHaveLength(6);
   });
 
-  it('does not continue with another file of the same name', async () => {
+  it.each([
+    [true, 'PreconditionFailed'],
+    [false, 'aborted'],
+  ])('does not continue with another file, with If-Match %s', async (hasIfMatch, message) => {
+    s3.hasIfMatch = hasIfMatch;
     s3.cutsAnswerAt = () => {
       s3.objects.set('p/x', { bytes, sha256: 'second' });
       return s3.requests.length === 1 ? 10 : undefined;
     };
-    await expect(download()).rejects.toThrow('PreconditionFailed');
+    await expect(download()).rejects.toThrow(message);
   });
 
   it('fails if the server ignores the range', async () => {
@@ -152,9 +162,9 @@ describe('a download whose connection breaks', () => {
     expect(s3.requests).toHaveLength(2);
   });
 
-  it('fails if the server answers only a part of the range', async () => {
+  it('continues if the server answers only a part of the range', async () => {
     s3.rangeBytesMax = 100_000;
-    await expect(download()).rejects.toThrow('aborted');
+    expect((await download()).equals(bytes)).toBe(true);
   });
 
   it('ends when the bucket is closed', async () => {
