@@ -77,9 +77,12 @@ async function restOf(blob: BlockBlobClient, version: Version, offset: number): 
   const conditions = { ifMatch: version.etag };
   const rest = await blob.download(offset, undefined, { conditions, maxRetryRequests: 0 });
   const body = bodyOf(rest);
-  const isInPlace = offset === 0 || rest.contentRange?.startsWith(`bytes ${offset}-`);
-  const fits = offset + Number(rest.contentLength) <= version.sizeBytes;
-  if (!isInPlace || !fits) refuse(body, 'the answer ignores the range');
+  const end = offset + Number(rest.contentLength);
+  // Without a Content-Range, only the length tells the rest from the whole blob.
+  const isInPlace = rest.contentRange
+    ? rest.contentRange.startsWith(`bytes ${offset}-`) && end <= version.sizeBytes
+    : end === version.sizeBytes;
+  if (!isInPlace) refuse(body, 'the answer ignores the range');
   if (!isSameEtag(rest.etag ?? '', version.etag)) refuse(body, 'the answer is of another file');
   return body;
 }

@@ -150,7 +150,7 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
   }
 
   it.each([
-    ['the whole blob', 100_000, 'ignores the range', { 'content-range': '' }],
+    ['another range', 100_000, 'ignores the range', { 'content-range': 'bytes 0-899999/1000000' }],
     ['another file', 100_000, 'another file', { etag: '"other"' }],
     ['a page in place of its first bytes', 0, 'another file', { etag: '"page"' }],
   ])('does not continue a download with %s', async (name, limit, message, headers) => {
@@ -159,6 +159,20 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
     );
     await putBytes(bucket, name.replaceAll(' ', '-'), randomBytes(1_000_000));
     await expect(readBytes(bucket, name.replaceAll(' ', '-'))).rejects.toThrow(message);
+  });
+
+  it('takes an answer without a Content-Range only if it is as long as the rest', async () => {
+    const bytes = randomBytes(1_000_000);
+    const read = async (name, bodyOf) => {
+      const bucket = await openBreaking(new Set(), (count, { body, headers }) =>
+        count === 1 ? {} : { body: bodyOf(body), headers: { ...headers, 'content-range': '' } },
+      );
+      await putBytes(bucket, name, bytes);
+      return await readBytes(bucket, name);
+    };
+    expect(bytes.equals(await read('rest', (rest) => rest))).toBe(true);
+    await expect(read('whole', () => bytes)).rejects.toThrow('ignores the range');
+    await expect(read('start', () => bytes.subarray(0, 1000))).rejects.toThrow('ignores the range');
   });
 
   it('does not continue a download with more than its rest', async () => {
