@@ -2,7 +2,11 @@
 // headers of its response have arrived.
 
 import { PassThrough, Readable } from 'node:stream';
-import type { GetObjectCommandOutput, GetObjectRequest } from '@aws-sdk/client-s3';
+import type {
+  GetObjectCommandOutput,
+  GetObjectRequest,
+  HeadObjectOutput,
+} from '@aws-sdk/client-s3';
 import { asError } from '../base/message-of.ts';
 import { isSameEtag } from './etag.ts';
 import { ATTEMPTS_MAX, PROGRESS_BYTES_MIN } from './limits.ts';
@@ -16,15 +20,18 @@ export interface Download {
   readonly get: (
     rest: Pick<GetObjectRequest, 'Range' | 'IfMatch'>,
   ) => Promise<GetObjectCommandOutput>;
+  /** The object's metadata, or undefined if the object is gone. */
+  readonly head: () => Promise<HeadObjectOutput | undefined>;
   /** Turns an error of the SDK into the one that the reader gets. */
   readonly explain: (error: unknown) => unknown;
   readonly closed: AbortSignal;
 }
 
 /** The whole object. Destroying the stream closes its connection. */
-export function resumable({ body, etag, sizeBytes, get, explain, closed }: Download): Readable {
+export function resumable(download: Download): Readable {
+  const { body, etag, get, explain, closed } = download;
   const whole = new PassThrough();
-  let [current, attempts, offset] = [body, 1, 0];
+  let [current, attempts, offset, sizeBytes] = [body, 1, 0, download.sizeBytes];
   const resume = async (cause: Error): Promise<void> => {
     noteOperation(cause, 'GetObject');
     // Without an ETag, the rest could come from another file of the same name.
@@ -55,12 +62,24 @@ export function resumable({ body, etag, sizeBytes, get, explain, closed }: Downl
       if (offset - start >= PROGRESS_BYTES_MIN) attempts = 1;
       if (!whole.destroyed) resume(cause).catch(fail);
     };
-    next.once('error', onBreak).once('end', () => {
-      if (offset === (sizeBytes ?? offset)) whole.end();
+    const onEnd = async (): Promise<void> => {
+      sizeBytes ??= await measuredBytes(download, offset);
+      if (offset === sizeBytes) whole.end();
       else onBreak(new Error(`the download ended after ${offset} of ${sizeBytes} bytes`));
-    });
+    };
+    next.once('error', onBreak).once('end', () => void onEnd().catch(fail));
   };
   follow(body);
   // The reader may not listen for errors yet, and finds one when it begins to read.
   return whole.on('error', () => undefined).once('close', () => current.destroy());
+}
+
+/**
+ * The size of an object whose response had no length, as behind some gateways. Such a body also ends
+ * without an error when its connection breaks.
+ */
+async function measuredBytes({ head, etag }: Download, receivedBytes: number): Promise<number> {
+  const { ContentLength = 0, ETag } = (await head()) ?? {};
+  const isReplaced = etag !== undefined && ETag !== undefined && !isSameEtag(ETag, etag);
+  return isReplaced ? receivedBytes : Math.max(ContentLength, receivedBytes);
 }

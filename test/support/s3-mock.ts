@@ -67,6 +67,8 @@ export class S3Mock {
   /** Without this it answers a request for a range with the whole object. */
   hasRanges = true;
   hasIfMatch = true;
+  /** Without this the body of a download ends where its connection does. */
+  hasLengths = true;
   /** It answers a longer range in part. */
   rangeBytesMax = Number.POSITIVE_INFINITY;
   readonly #server: Server;
@@ -82,7 +84,12 @@ export class S3Mock {
       const { status = 200, headers = {}, body } = this.#answer(request);
       if (this.losesAnswer(request)) return void response.destroy();
       const cutAt = this.cutsAnswerAt(request);
-      response.writeHead(status, headers);
+      if (this.hasLengths || request.operation !== 'GetObject') response.writeHead(status, headers);
+      else {
+        const { 'content-length': _, ...others } = headers;
+        response.removeHeader('transfer-encoding');
+        response.writeHead(status, { ...others, connection: 'close' });
+      }
       if (cutAt === undefined) response.end(body);
       else response.write(Buffer.from(body ?? '').subarray(0, cutAt), () => response.destroy());
     });

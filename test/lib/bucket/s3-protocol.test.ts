@@ -167,6 +167,23 @@ describe('a download whose connection breaks', () => {
     expect((await download()).equals(bytes)).toBe(true);
   });
 
+  it.each([
+    [undefined, ['GetObject', 'HeadObject']],
+    [400_000, ['GetObject', 'HeadObject', 'GetObject', 'GetObject']],
+  ])('is whole if answers have no length, and end after %s bytes', async (cutAt, operations) => {
+    s3.hasLengths = false;
+    s3.cutsAnswerAt = ({ operation }) => (operation === 'GetObject' ? cutAt : undefined);
+    expect((await download()).equals(bytes)).toBe(true);
+    expect(s3.requests.map(({ operation }) => operation)).toEqual(operations);
+  });
+
+  it('does not measure an answer without a length by another file', async () => {
+    s3.hasLengths = false;
+    s3.cutsAnswerAt = () =>
+      void s3.objects.set('p/x', { bytes: Buffer.alloc(2_000_000), sha256: 'second' });
+    expect((await download()).equals(bytes)).toBe(true);
+  });
+
   it('ends when the bucket is closed', async () => {
     const bucket = await open();
     s3.cutsAnswerAt = () => undefined;
