@@ -102,7 +102,6 @@ export class S3Bucket implements Bucket {
         etag: ETag,
         sizeBytes: ContentLength,
         get: (rest) => client.send(new GetObjectCommand({ ...key, ...rest })),
-        head: () => this.#head(name),
         explain: (error) => this.#explained(error, name),
         closed: this.#closing.signal,
       });

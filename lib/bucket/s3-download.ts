@@ -1,16 +1,13 @@
 // Continues a download from S3 whose connection breaks. The SDK retries a request only until the
 // headers of its response have arrived.
 
+import { IncomingMessage } from 'node:http';
 import { PassThrough, Readable } from 'node:stream';
-import type {
-  GetObjectCommandOutput,
-  GetObjectRequest,
-  HeadObjectOutput,
-} from '@aws-sdk/client-s3';
+import type { GetObjectCommandOutput, GetObjectRequest } from '@aws-sdk/client-s3';
 import { asError } from '../base/message-of.ts';
 import { isSameEtag } from './etag.ts';
 import { ATTEMPTS_MAX, PROGRESS_BYTES_MIN } from './limits.ts';
-import { noteOperation } from './s3-error.ts';
+import { is, noteOperation } from './s3-error.ts';
 
 export interface Download {
   /** The body of the first response. */
@@ -20,8 +17,6 @@ export interface Download {
   readonly get: (
     rest: Pick<GetObjectRequest, 'Range' | 'IfMatch'>,
   ) => Promise<GetObjectCommandOutput>;
-  /** The object's metadata, or undefined if the object is gone. */
-  readonly head: () => Promise<HeadObjectOutput | undefined>;
   /** Turns an error of the SDK into the one that the reader gets. */
   readonly explain: (error: unknown) => unknown;
   readonly closed: AbortSignal;
@@ -63,7 +58,8 @@ export function resumable(download: Download): Readable {
       if (!whole.destroyed) resume(cause).catch(fail);
     };
     const onEnd = async (): Promise<void> => {
-      sizeBytes ??= await measuredBytes(download, offset);
+      sizeBytes ??=
+        next === body && isChunked(body) ? offset : ((await askSize(download)) ?? offset);
       if (offset === sizeBytes) whole.end();
       else onBreak(new Error(`the download ended after ${offset} of ${sizeBytes} bytes`));
     };
@@ -74,12 +70,28 @@ export function resumable(download: Download): Readable {
   return whole.on('error', () => undefined).once('close', () => current.destroy());
 }
 
+/** A chunked body marks its end. Any other body without a length ends when its connection breaks. */
+function isChunked(body: Readable): boolean {
+  return body instanceof IncomingMessage && body.headers['transfer-encoding'] === 'chunked';
+}
+
 /**
- * The size of an object whose response had no length, as behind some gateways. Such a body also ends
- * without an error when its connection breaks.
+ * The object's size in bytes, or undefined if the server names none. The request is for a range,
+ * because a gateway that drops the length of a GET may also drop that of a HEAD.
  */
-async function measuredBytes({ head, etag }: Download, receivedBytes: number): Promise<number> {
-  const { ContentLength = 0, ETag } = (await head()) ?? {};
-  const isReplaced = etag !== undefined && ETag !== undefined && !isSameEtag(ETag, etag);
-  return isReplaced ? receivedBytes : Math.max(ContentLength, receivedBytes);
+async function askSize({ get, etag }: Download): Promise<number | undefined> {
+  const answer = await get({ Range: 'bytes=0-0' }).catch((error: unknown) => {
+    // An empty object has no first byte.
+    if (!is(error, [416])) throw error;
+  });
+  if (answer === undefined) return 0;
+  const { Body, ContentRange = '', ETag } = answer;
+  if (Body instanceof Readable) Body.destroy();
+  if (etag !== undefined && !isSameEtag(ETag ?? etag, etag)) {
+    const error = new Error('the file changed during the download');
+    noteOperation(error, 'GetObject');
+    throw error;
+  }
+  const total = /\/(\d+)$/.exec(ContentRange)?.[1];
+  return total === undefined ? undefined : Number(total);
 }

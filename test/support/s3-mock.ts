@@ -67,8 +67,8 @@ export class S3Mock {
   /** Without this it answers a request for a range with the whole object. */
   hasRanges = true;
   hasIfMatch = true;
-  /** Without this the body of a download ends where its connection does. */
-  hasLengths = true;
+  /** How the end of an answer's body is marked. */
+  bodyEnd: 'length' | 'last chunk' | 'close' = 'length';
   /** It answers a longer range in part. */
   rangeBytesMax = Number.POSITIVE_INFINITY;
   readonly #server: Server;
@@ -84,12 +84,9 @@ export class S3Mock {
       const { status = 200, headers = {}, body } = this.#answer(request);
       if (this.losesAnswer(request)) return void response.destroy();
       const cutAt = this.cutsAnswerAt(request);
-      if (this.hasLengths || request.operation !== 'GetObject') response.writeHead(status, headers);
-      else {
-        const { 'content-length': _, ...others } = headers;
-        response.removeHeader('transfer-encoding');
-        response.writeHead(status, { ...others, connection: 'close' });
-      }
+      const { 'content-length': _, ...others } = headers;
+      if (this.bodyEnd === 'close') response.removeHeader('transfer-encoding');
+      response.writeHead(status, this.bodyEnd === 'length' ? headers : others);
       if (cutAt === undefined) response.end(body);
       else response.write(Buffer.from(body ?? '').subarray(0, cutAt), () => response.destroy());
     });
@@ -164,8 +161,10 @@ export class S3Mock {
     const etag = `"${sha256}"`;
     if (this.hasIfMatch && (asked['if-match'] ?? etag) !== etag)
       return refusal(412, 'PreconditionFailed');
-    const from = this.hasRanges ? /^bytes=(\d+)-$/.exec(asked.range ?? '')?.[1] : undefined;
-    const body = from === undefined ? bytes : bytes.subarray(+from, +from + this.rangeBytesMax);
+    const [, from, last] = (this.hasRanges && /^bytes=(\d+)-(\d+)?$/.exec(asked.range ?? '')) || [];
+    if (from !== undefined && +from >= bytes.length) return refusal(416, 'InvalidRange');
+    const end = last === undefined ? +from + this.rangeBytesMax : +last + 1;
+    const body = from === undefined ? bytes : bytes.subarray(+from, end);
     const headers = { etag, 'content-length': body.length, 'x-amz-meta-sha256': sha256 };
     if (from === undefined) return { headers, body };
     const range = `bytes ${from}-${+from + body.length - 1}/${bytes.length}`;

@@ -168,20 +168,36 @@ describe('a download whose connection breaks', () => {
   });
 
   it.each([
-    [undefined, ['GetObject', 'HeadObject']],
-    [400_000, ['GetObject', 'HeadObject', 'GetObject', 'GetObject']],
-  ])('is whole if answers have no length, and end after %s bytes', async (cutAt, operations) => {
-    s3.hasLengths = false;
-    s3.cutsAnswerAt = ({ operation }) => (operation === 'GetObject' ? cutAt : undefined);
+    ['last chunk', undefined, [undefined]],
+    ['close', undefined, [undefined, 'bytes=0-0']],
+    ['close', 400_000, [undefined, 'bytes=0-0', 'bytes=400000-', 'bytes=800000-']],
+  ] as const)('is whole if bodies end with a %s, cut at %s', async (bodyEnd, cutAt, ranges) => {
+    s3.bodyEnd = bodyEnd;
+    s3.cutsAnswerAt = () => cutAt;
     expect((await download()).equals(bytes)).toBe(true);
-    expect(s3.requests.map(({ operation }) => operation)).toEqual(operations);
+    expect(s3.requests.map(({ headers }) => headers.range)).toEqual(ranges);
   });
 
-  it('does not measure an answer without a length by another file', async () => {
-    s3.hasLengths = false;
-    s3.cutsAnswerAt = () =>
-      void s3.objects.set('p/x', { bytes: Buffer.alloc(2_000_000), sha256: 'second' });
+  it('is whole if chunked answers have only a part of the range', async () => {
+    [s3.bodyEnd, s3.rangeBytesMax] = ['last chunk', 100_000];
     expect((await download()).equals(bytes)).toBe(true);
+  });
+
+  it.each([0, 1000])('reads %i bytes without a length, with or without ranges', async (size) => {
+    s3.objects.set('p/x', { bytes: bytes.subarray(0, size), sha256: 'small' });
+    [s3.bodyEnd, s3.cutsAnswerAt] = ['close', () => undefined];
+    expect(await download()).toEqual(bytes.subarray(0, size));
+    s3.hasRanges = false;
+    expect(await download()).toEqual(bytes.subarray(0, size));
+  });
+
+  it('does not take the size of another file for a body without a length', async () => {
+    s3.bodyEnd = 'close';
+    s3.cutsAnswerAt = () => {
+      s3.objects.set('p/x', { bytes: bytes.subarray(0, 10), sha256: 'second' });
+      return 10;
+    };
+    await expect(download()).rejects.toThrow('p/x failed: the file changed during the download');
   });
 
   it('ends when the bucket is closed', async () => {
