@@ -9,6 +9,9 @@ import { isSameEtag } from './etag.ts';
 import { ATTEMPTS_MAX, PROGRESS_BYTES_MIN } from './limits.ts';
 import { is, noteOperation } from './s3-error.ts';
 
+/** An empty object has no first byte, and some gateways take no ranges. */
+const RANGE_REFUSED: readonly number[] = [400, 403, 405, 416, 501];
+
 export interface Download {
   /** The body of the first response. */
   readonly body: Readable;
@@ -37,9 +40,12 @@ export function resumable(download: Download): Readable {
     // A gateway may ignore the range or the condition.
     const fits = sizeBytes === undefined || offset + ContentLength <= sizeBytes;
     const isRest = fits && ContentRange.startsWith(`bytes ${offset}-`) && isSameEtag(ETag, etag);
-    if (!whole.destroyed && isRest) return follow(Body);
-    Body.destroy();
-    throw cause;
+    if (whole.destroyed || !isRest) {
+      Body.destroy();
+      throw cause;
+    }
+    sizeBytes ??= totalOf(rest);
+    follow(Body);
   };
   const fail = (error: unknown): void => {
     const explained = explain(error);
@@ -70,7 +76,7 @@ export function resumable(download: Download): Readable {
   return whole.on('error', () => undefined).once('close', () => current.destroy());
 }
 
-/** A chunked body marks its end. Any other body without a length ends when its connection breaks. */
+/** A chunked body marks its end. Another body without a length ends with its connection. */
 function isChunked(body: Readable): boolean {
   return body instanceof IncomingMessage && body.headers['transfer-encoding'] === 'chunked';
 }
@@ -81,17 +87,22 @@ function isChunked(body: Readable): boolean {
  */
 async function askSize({ get, etag }: Download): Promise<number | undefined> {
   const answer = await get({ Range: 'bytes=0-0' }).catch((error: unknown) => {
-    // An empty object has no first byte.
-    if (!is(error, [416])) throw error;
+    if (!is(error, RANGE_REFUSED)) throw error;
   });
-  if (answer === undefined) return 0;
-  const { Body, ContentRange = '', ETag } = answer;
+  if (answer === undefined) return undefined;
+  const { Body, ETag } = answer;
   if (Body instanceof Readable) Body.destroy();
   if (etag !== undefined && !isSameEtag(ETag ?? etag, etag)) {
     const error = new Error('the file changed during the download');
     noteOperation(error, 'GetObject');
     throw error;
   }
+  return totalOf(answer);
+}
+
+/** The object's size by a response to a request for a range, which the server may have ignored. */
+function totalOf({ ContentRange, ContentLength }: GetObjectCommandOutput): number | undefined {
+  if (ContentRange === undefined) return ContentLength;
   const total = /\/(\d+)$/.exec(ContentRange)?.[1];
   return total === undefined ? undefined : Number(total);
 }

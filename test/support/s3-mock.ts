@@ -66,6 +66,8 @@ export class S3Mock {
   cutsAnswerAt: (request: S3Request) => number | undefined = () => undefined;
   /** Without this it answers a request for a range with the whole object. */
   hasRanges = true;
+  /** The status with which it refuses every range, if any. */
+  rangeRefusal: number | undefined = undefined;
   hasIfMatch = true;
   /** How the end of an answer's body is marked. */
   bodyEnd: 'length' | 'last chunk' | 'close' = 'length';
@@ -161,6 +163,7 @@ export class S3Mock {
     const etag = `"${sha256}"`;
     if (this.hasIfMatch && (asked['if-match'] ?? etag) !== etag)
       return refusal(412, 'PreconditionFailed');
+    if (asked.range && this.rangeRefusal) return refusal(this.rangeRefusal, 'NoRanges');
     const [, from, last] = (this.hasRanges && /^bytes=(\d+)-(\d+)?$/.exec(asked.range ?? '')) || [];
     if (from !== undefined && +from >= bytes.length) return refusal(416, 'InvalidRange');
     const end = last === undefined ? +from + this.rangeBytesMax : +last + 1;

@@ -169,11 +169,12 @@ describe('a download whose connection breaks', () => {
 
   it.each([
     ['last chunk', undefined, [undefined]],
+    ['last chunk', 600_000, [undefined, 'bytes=600000-']],
     ['close', undefined, [undefined, 'bytes=0-0']],
     ['close', 400_000, [undefined, 'bytes=0-0', 'bytes=400000-', 'bytes=800000-']],
   ] as const)('is whole if bodies end with a %s, cut at %s', async (bodyEnd, cutAt, ranges) => {
     s3.bodyEnd = bodyEnd;
-    s3.cutsAnswerAt = () => cutAt;
+    s3.cutsAnswerAt = () => (s3.requests.length < ranges.length ? cutAt : undefined);
     expect((await download()).equals(bytes)).toBe(true);
     expect(s3.requests.map(({ headers }) => headers.range)).toEqual(ranges);
   });
@@ -189,6 +190,20 @@ describe('a download whose connection breaks', () => {
     expect(await download()).toEqual(bytes.subarray(0, size));
     s3.hasRanges = false;
     expect(await download()).toEqual(bytes.subarray(0, size));
+  });
+
+  it.each([403, 416, 501])('reads a body without a length if ranges get %i', async (status) => {
+    [s3.bodyEnd, s3.rangeRefusal, s3.cutsAnswerAt] = ['close', status, () => undefined];
+    expect((await download()).equals(bytes)).toBe(true);
+  });
+
+  it('fails if an ignored range shows that a body without a length was cut', async () => {
+    [s3.bodyEnd, s3.hasRanges] = ['close', false];
+    s3.cutsAnswerAt = () => {
+      if (s3.requests.length === 1) return 10;
+      s3.bodyEnd = 'length';
+    };
+    await expect(download()).rejects.toThrow('the download ended after 10 of 1000000 bytes');
   });
 
   it('does not take the size of another file for a body without a length', async () => {
