@@ -1,21 +1,23 @@
 // The survivor of a lost quorum, ours and Debian's etcd, goes on with a raised revision: it keeps
 // what it had, issues no revision of the lost side again, and members that join get the same data.
 import assert from 'node:assert/strict';
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestCluster } from '../support/cluster.ts';
 import type { Kind, TestMember } from '../support/cluster-member.ts';
 import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { retried } from '../support/until.ts';
+import { retried, until } from '../support/until.ts';
 
 const BUMP = 1_000_000_000;
+/** The survivor has to lead until a write has reached it, also on a busy machine. */
+const ARGS = ['--election-timeout=3000'];
 
 export async function runRecovery(tally: Tally): Promise<void> {
   for (const kind of ['ours', 'etcd'] as const) {
     await tally.run(`${kind}: a survivor goes on with a raised revision`, () =>
-      TestCluster.run({}, (cluster) => recover(cluster, kind)),
+      TestCluster.run({ args: ARGS }, (cluster) => recover(cluster, kind)),
     );
   }
 }
@@ -28,8 +30,10 @@ async function recover(cluster: TestCluster, kind: Kind): Promise<string> {
   const before = (await survivor.status()).header;
   for (const member of await cluster.followers()) await cluster.remove(member);
   // In its log, and not known to be committed.
-  await assert.rejects(kv.put('last', 'unsure', { timeoutMs: 300 }));
+  const last = assert.rejects(kv.put('last', 'unsure'));
+  await until('the write is in the log', () => hasLogged(survivor, 'unsure'));
   await survivor.kill();
+  await last;
   await raise(cluster, survivor);
   const { header, kvs } = await retried('a read', () => kv.get('', { prefix: true }));
   assert.deepEqual(
@@ -54,6 +58,12 @@ async function recover(cluster: TestCluster, kind: Kind): Promise<string> {
     assert.equal(other.hash, own.hash);
   });
   return `revision ${revision}`;
+}
+
+function hasLogged({ dataDir }: TestMember, text: string): boolean {
+  const wal = join(dataDir, 'member/wal');
+  const names = readdirSync(wal).filter((name) => name.endsWith('.wal'));
+  return names.some((name) => readFileSync(join(wal, name)).includes(text));
 }
 
 /** As the operator's Pod does it. */
