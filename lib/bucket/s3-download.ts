@@ -88,8 +88,9 @@ function isChunked(body: Readable): boolean {
 async function askSize({ get, etag }: Download): Promise<number | undefined> {
   const answer = await get({ Range: 'bytes=0-0' }).catch((error: unknown) => {
     if (!is(error, RANGE_REFUSED)) throw error;
+    // Expired credentials get the same statuses, but are refused without a range too.
+    return get({});
   });
-  if (answer === undefined) return undefined;
   const { Body, ETag } = answer;
   if (Body instanceof Readable) Body.destroy();
   if (etag !== undefined && !isSameEtag(ETag ?? etag, etag)) {
@@ -101,8 +102,9 @@ async function askSize({ get, etag }: Download): Promise<number | undefined> {
 }
 
 /** The object's size by a response to a request for a range, which the server may have ignored. */
-function totalOf({ ContentRange, ContentLength }: GetObjectCommandOutput): number | undefined {
-  if (ContentRange === undefined) return ContentLength;
-  const total = /\/(\d+)$/.exec(ContentRange)?.[1];
+function totalOf(answer: GetObjectCommandOutput): number | undefined {
+  const { ContentRange, ContentLength, $metadata } = answer;
+  if (ContentRange === undefined && $metadata.httpStatusCode === 200) return ContentLength;
+  const total = /\/(\d+)$/.exec(ContentRange ?? '')?.[1];
   return total === undefined ? undefined : Number(total);
 }

@@ -68,6 +68,8 @@ export class S3Mock {
   hasRanges = true;
   /** The status with which it refuses every range, if any. */
   rangeRefusal: number | undefined = undefined;
+  /** Without this it does not say which range an answer holds. */
+  hasContentRange = true;
   hasIfMatch = true;
   /** How the end of an answer's body is marked. */
   bodyEnd: 'length' | 'last chunk' | 'close' = 'length';
@@ -170,6 +172,7 @@ export class S3Mock {
     const body = from === undefined ? bytes : bytes.subarray(+from, end);
     const headers = { etag, 'content-length': body.length, 'x-amz-meta-sha256': sha256 };
     if (from === undefined) return { headers, body };
+    if (!this.hasContentRange) return { status: 206, headers, body };
     const range = `bytes ${from}-${+from + body.length - 1}/${bytes.length}`;
     return { status: 206, headers: { ...headers, 'content-range': range }, body };
   }

@@ -197,6 +197,24 @@ describe('a download whose connection breaks', () => {
     expect((await download()).equals(bytes)).toBe(true);
   });
 
+  it('does not take the length of a range for the size', async () => {
+    [s3.bodyEnd, s3.hasContentRange] = ['close', false];
+    s3.cutsAnswerAt = () => {
+      if (s3.requests.length === 2) s3.bodyEnd = 'length';
+      return undefined;
+    };
+    expect((await download()).equals(bytes)).toBe(true);
+  });
+
+  it('fails if access ends after a body without a length was cut', async () => {
+    s3.bodyEnd = 'close';
+    s3.cutsAnswerAt = () => {
+      s3.denied.add('GetObject');
+      return s3.requests.length === 1 ? 10 : undefined;
+    };
+    await expect(download()).rejects.toThrow('was denied with AccessDenied (HTTP 403)');
+  });
+
   it('fails if an ignored range shows that a body without a length was cut', async () => {
     [s3.bodyEnd, s3.hasRanges] = ['close', false];
     s3.cutsAnswerAt = () => {
