@@ -64,8 +64,9 @@ export function resumable(download: Download): Readable {
       if (!whole.destroyed) resume(cause).catch(fail);
     };
     const onEnd = async (): Promise<void> => {
-      sizeBytes ??=
-        next === body && isChunked(body) ? offset : ((await askSize(download)) ?? offset);
+      if (next === body && isChunked(body)) sizeBytes ??= offset;
+      // A size below what has arrived is the length of the range, from a gateway that hides ranges.
+      sizeBytes ??= Math.max(offset, (await askSize(download)) ?? 0);
       if (offset === sizeBytes) whole.end();
       else onBreak(new Error(`the download ended after ${offset} of ${sizeBytes} bytes`));
     };
@@ -102,9 +103,8 @@ async function askSize({ get, etag }: Download): Promise<number | undefined> {
 }
 
 /** The object's size by a response to a request for a range, which the server may have ignored. */
-function totalOf(answer: GetObjectCommandOutput): number | undefined {
-  const { ContentRange, ContentLength, $metadata } = answer;
-  if (ContentRange === undefined && $metadata.httpStatusCode === 200) return ContentLength;
-  const total = /\/(\d+)$/.exec(ContentRange ?? '')?.[1];
+function totalOf({ ContentRange, ContentLength }: GetObjectCommandOutput): number | undefined {
+  if (ContentRange === undefined) return ContentLength;
+  const total = /\/(\d+)$/.exec(ContentRange)?.[1];
   return total === undefined ? undefined : Number(total);
 }
