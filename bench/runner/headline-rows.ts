@@ -167,5 +167,6 @@ export const RATIOS: readonly (readonly [work: string, figure: string])[] = [
   ['p99 at rest, in the last phase', 'at rest afterwards: p99 of writes, ms'],
   ["p99 around the leader's death", "leader's death: p99 of writes, ms"],
   ['failed calls around that death', "leader's death: failed calls"],
+  ["failed calls at a follower's death", "follower's restart: failed calls"],
   ['anonymous memory at the peak', 'peak: anonymous memory, MB'],
 ];

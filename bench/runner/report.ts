@@ -3,7 +3,7 @@
 import { tableLines } from './markdown-table.ts';
 import { type RowResult, samplesOf } from './results.ts';
 import type { RowSamples } from './samples.ts';
-import { figureOf, short } from './statistics.ts';
+import { figureOf, ratioText, short } from './statistics.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, SYSTEM_NAMES } from './systems.ts';
 import { limitText, outcomeOf, TARGETS, type Target } from './targets.ts';
 
@@ -94,7 +94,7 @@ function figureCells(
   const valuesOf = (name: string): readonly number[] => samples[name]?.figures[figure] ?? [];
   const theirs = figureOf(valuesOf(barOf(samples))).median;
   const isComparable = valuesOf(OURS).length > 0 && theirs > 0;
-  const ratio = isComparable ? (figureOf(valuesOf(OURS)).median / theirs).toFixed(2) : '';
+  const ratio = isComparable ? ratioText(figureOf(valuesOf(OURS)).median / theirs) : '';
   return [...names.map((name) => cell(valuesOf(name), unit)), ratio];
 }
 

@@ -22,3 +22,8 @@ export function short(value: number): string {
   if (value >= 10) return value.toFixed(1);
   return Number.isInteger(value) ? String(value) : value.toFixed(2);
 }
+
+/** Formats a ratio with two decimals, and never rounds one down to zero. */
+export function ratioText(ratio: number): string {
+  return ratio > 0 && ratio < 0.005 ? '<0.01' : ratio.toFixed(2);
+}

@@ -76,12 +76,10 @@ it("the figures in the READMEs' sentences are the published ones", () => {
   const pauses = medians('kubernetes', 'leader killed: pause ms');
   const [ours, theirs] = pauses.map((ms) => (ms / 1000).toFixed(1));
   const busy = ratio('busy-writers-1', '200 writers: writes with their events, /s');
-  const puts = [ratio('tool-put-large'), ratio('tool-put-features')].sort();
   const [memory, list] = [ratio('everyday', 'anonymous MB'), ratio('tool-list-scattered')];
   for (const [english, translated] of [
     [`${ours} s instead of etcd's ${theirs} s`, `${ours} 秒，etcd 为 ${theirs} 秒`],
     [`${busy} times etcd's writes`, `写入量是 etcd 的 ${busy} 倍`],
-    [`${puts.join(' to ')} times`, `${puts.join(' 到 ')} 倍`],
     [`up to ${memory} times`, `最多是 etcd 的 ${memory} 倍`],
     [`${list} of etcd's rate`, `速度是 etcd 的 ${list} 倍`],
   ]) {

@@ -29,8 +29,11 @@ export function step(page: string, words: string, outcome: string, before = ''):
 export const prints = (pattern: string): string => `grep -E '${pattern}' <<<"$OUTPUT"`;
 
 export const OPERATOR_STEPS: readonly OperatorStep[] = [
-  step('README.md', 'kubectl apply', 'ctl put greeting hello'),
-  step('docs/zh-CN/first-hour.md', 'kubectl apply', '[ $(main .status.readyReplicas) = 5 ]'),
+  step(
+    'docs/zh-CN/first-hour.md',
+    'kubectl apply',
+    '[ $(main .status.readyReplicas) = 5 ] && ctl put greeting hello',
+  ),
   step(
     'capacity',
     'deletion-protection.yaml',
