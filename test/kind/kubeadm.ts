@@ -18,6 +18,8 @@ export const KUBECTL = `kubectl --context kind-${CLUSTER}`;
 const WATCH = `${KUBECTL} get secrets --watch -o name`;
 /** From the first to the last of the eight failed probes after which the kubelet restarts it. */
 const API_SERVER_LIVENESS_MS = 70_000;
+const PASSED_PROBES =
+  /^prober_probe_total\{container="kube-apiserver",.*"Liveness",result="successful"\} (\d+)$/m;
 const SECRETS = '/api/v1/namespaces/default/secrets';
 
 export const printed = (words: string): string => block('docs/kubeadm.md', words).text;
@@ -102,6 +104,16 @@ async function versions(): Promise<{ etcdserver: string; etcdcluster: string }> 
   return JSON.parse(await shIn(NODE, ask));
 }
 
+/** The kubelet adds up failed liveness probes until one passes, also those of two outages. */
+async function nextPassedProbe(): Promise<void> {
+  const passedCount = async (): Promise<number> => {
+    const metrics = await sh(`${KUBECTL} get --raw /api/v1/nodes/${NODE}/proxy/metrics/probes`);
+    return Number(PASSED_PROBES.exec(metrics)?.[1] ?? 0);
+  };
+  const before = await until("the kubelet's metrics", passedCount);
+  await until('a liveness probe of the API server', async () => (await passedCount()) > before);
+}
+
 /** Secrets near the size limit of Kubernetes. */
 class WatchedObjects {
   #watch = new Script(WATCH);
@@ -141,6 +153,7 @@ class WatchedObjects {
   /** The watch must outlast it, unless it is so long that the kubelet restarts the API server. */
   async acrossOutage(outage: () => Promise<unknown>): Promise<void> {
     const pid = (): Promise<string> => shIn(NODE, 'pgrep -x kube-apiserver');
+    await nextPassedProbe();
     const [before, sinceMs] = [await pid(), performance.now()];
     await outage();
     if ((await pid()) === before) return;
