@@ -25,7 +25,9 @@ export function patroniImage(): Promise<string> {
     const base = debianLayer(ARCHITECTURE, cache);
     const configuration = join(cache, `debian-${ARCHITECTURE}/apt.conf`);
     const flags = ['-c', configuration, '--simulate', '--no-install-recommends'];
-    const plan = await mustRun('apt-get', [...flags, 'install', ...PACKAGES]);
+    const plan = await mustRun('apt-get', [...flags, 'install', ...PACKAGES], {
+      timeoutMs: IMAGE_MS,
+    });
     const names = plan.match(/(?<=^Inst )\S+/gm).filter((name) => !UNUSED.test(name));
     const packages = fetchDebianPackages(names, ARCHITECTURE, cache);
     const entries: Entry[] = [
