@@ -237,9 +237,11 @@ export class Maintenance {
 
   /**
    * Streams a snapshot file of the whole store. The last part is the SHA-256 of the rest. Throws if
-   * the stream ends early. There is no timeout by default.
+   * the stream ends early. There is no timeout by default. A member that is cut off streams its old
+   * data, so make a linearizable call to it first.
    * @example
    * ```ts
+   * await client.cluster.memberList({ linearizable: true });
    * for await (const { blob } of client.maintenance.snapshot()) await file.appendFile(blob);
    * ```
    */

@@ -50,3 +50,6 @@ export const UNEXPLAINED_TIME_FACTOR = 8;
 
 /** A snapshot comes in parts of 32 KiB, and each write costs a trip to the thread pool. */
 export const SNAPSHOT_WRITE_BYTES: number = 1024 * 1024;
+
+/** A backup waits this long for its member to catch up, which a busy follower may need. */
+export const CONFIRM_TIMEOUT_MS = 30_000;

@@ -14,7 +14,7 @@ import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { gzipped } from '../../lib/process/gzip.ts';
-import { saveFile } from '../commands/snapshot-file.ts';
+import { confirmCurrent, saveFile } from '../commands/snapshot-file.ts';
 import { atEndpoint } from '../endpoints.ts';
 import type { ClientSettings } from '../global-flags.ts';
 import { checkRoom } from './disk-room.ts';
@@ -60,6 +60,7 @@ export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
   const path = join(folder, 'snapshot.db');
   try {
     const taken = await atEndpoint(settings, endpoint, async (client) => {
+      await confirmCurrent(client, endpoint);
       await saveFile({ client, endpoint, path, timeout: {} });
       const saved = await readSaved(path);
       await compare(client, endpoint, saved);

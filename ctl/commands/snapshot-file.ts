@@ -8,7 +8,8 @@ import { equalBytes } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile } from '../../lib/process/durable-files.ts';
-import { SNAPSHOT_WRITE_BYTES } from '../limits.ts';
+import { clientCall } from '../failure.ts';
+import { CONFIRM_TIMEOUT_MS, SNAPSHOT_WRITE_BYTES } from '../limits.ts';
 import { openPartFile } from '../part-file.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
@@ -21,6 +22,25 @@ interface SaveRequest {
   readonly endpoint: string;
   readonly path: string;
   readonly timeout: { readonly timeoutMs?: number };
+}
+
+/**
+ * A member that is cut off still gives a snapshot, of old data. It answers a linearizable call only
+ * once it has all that a quorum has acknowledged. The member list needs no permission, and works
+ * under every alarm. Throws ExitError.
+ */
+export async function confirmCurrent(
+  client: EtcdClient,
+  endpoint: string,
+  timeoutMs: number = CONFIRM_TIMEOUT_MS,
+): Promise<void> {
+  await clientCall(
+    Exit.interrupted,
+    () => client.cluster.memberList({ linearizable: true, timeoutMs }),
+    (text) =>
+      `${endpoint} did not confirm with a quorum that its data is current: ${text}; ` +
+      'if the member runs, etcdctl snapshot save --consistency=s saves the data that it has',
+  );
 }
 
 /** Returns the storage version, which servers report since 3.6. */

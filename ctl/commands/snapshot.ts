@@ -9,6 +9,7 @@ import { clientCall } from '../failure.ts';
 import { applyEnvironment, clientSettings, endpointsOf, timeoutOf } from '../global-flags.ts';
 import { listText } from '../print/go-text.ts';
 import { SNAPSHOT_RESTORE_FLAGS } from '../utl/restore-flag-specs.ts';
+import { isSerializable } from './get.ts';
 import { runEtcdutl } from './moved-to-etcdutl.ts';
 
 export const snapshotCommand: Command = {
@@ -19,6 +20,14 @@ export const snapshotCommand: Command = {
     {
       use: 'save <filename>',
       short: 'Saves a snapshot of one member to a file',
+      flags: [
+        {
+          name: 'consistency',
+          kind: 'text',
+          initial: 'l',
+          usage: 'l = fail unless a quorum confirms that the data is current, s = save it anyway',
+        },
+      ],
       run: save,
     },
     {
@@ -56,10 +65,16 @@ async function save(invocation: Invocation): Promise<void> {
     );
   }
   // Snapshots can take long, so only an explicit timeout applies.
-  const timeout = invocation.flags.changed('command-timeout') ? timeoutOf(invocation) : {};
-  const { saveFile } = await import('./snapshot-file.ts');
+  const timeout: { timeoutMs?: number } = invocation.flags.changed('command-timeout')
+    ? timeoutOf(invocation)
+    : {};
+  const mayBeOld = isSerializable(invocation.flags.text('consistency'));
+  const { confirmCurrent, saveFile } = await import('./snapshot-file.ts');
   const version = await clientCall(Exit.interrupted, () =>
-    atEndpoint(settings, endpoint, (client) => saveFile({ client, endpoint, path, timeout })),
+    atEndpoint(settings, endpoint, async (client) => {
+      if (!mayBeOld) await confirmCurrent(client, endpoint, timeout.timeoutMs);
+      return await saveFile({ client, endpoint, path, timeout });
+    }),
   );
   writeOut(`Snapshot saved at ${path}\n`);
   if (version !== '') writeOut(`Server version ${version}\n`);
