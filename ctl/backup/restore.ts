@@ -27,7 +27,7 @@ import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
 import { replayArchive } from '../utl/archive-replay.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
-import type { Admin } from '../utl/restored-admin.ts';
+import type { Admin } from '../utl/restored-users.ts';
 import { bumpAlone, type RevisionBump } from '../utl/revision-bump.ts';
 import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom, withinRoom } from './disk-room.ts';

@@ -20,6 +20,7 @@ import { refuseMissingMembers } from '../../server/member/boot/missing-members.t
 import { hasDatabase } from '../../server/member/boot/prepare-database.ts';
 import { type FoundLog, findLog } from '../../server/member/boot/raft-log.ts';
 import { readRootPassword } from '../../server/member/boot/root-password.ts';
+import { requireLogOfRestore } from '../../server/member/boot/unused-restore.ts';
 import { readAuditPolicy } from '../../server/member/services/open-audit.ts';
 import { checkCertificates } from '../../server/member/sockets/check-certificates.ts';
 import {
@@ -123,6 +124,7 @@ async function inspectDirectory(config: ServerConfig): Promise<readonly Finding[
   const { dataDir, member, wal, snap, rocks } = paths;
   inspectDataDir(paths, SILENT_LOGGER);
   if (existsSync(dataDir)) accessSync(dataDir, constants.W_OK);
+  requireLogOfRestore(paths, config.forceNewCluster);
   const isOurs = await holdsWrites(rocks);
   if (!Wal.exists(wal)) {
     if (!isOurs && !hasDatabase(member)) {

@@ -7,8 +7,8 @@ import type { FlagSet } from '../../lib/command-line/flag-set.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { rootProblem } from '../../server/storage/file-owners.ts';
 import { planRestore, type RestorePlan } from './restore-plan.ts';
-import type { Admin } from './restored-admin.ts';
 import { reportMembership } from './restored-membership.ts';
+import type { Admin } from './restored-users.ts';
 import { type RevisionBump, readRevisionBump } from './revision-bump.ts';
 
 export interface RestoreTarget<Bump = RevisionBump> {
@@ -23,7 +23,7 @@ export interface RestoreTarget<Bump = RevisionBump> {
   /** Gets the role root and this password, if the data requires authentication. */
   readonly admin?: Admin | undefined;
   /** Called when the member's files are complete. */
-  readonly onWritten?: () => void;
+  readonly onWritten?: (plan: RestorePlan) => void;
 }
 
 /** `defaultBump` applies without --bump-revision. Throws ExitError. */
@@ -48,8 +48,8 @@ export function readRestoreFlags(
     initialClusterToken: flags.text('initial-cluster-token'),
     peerUrls: flags.text('initial-advertise-peer-urls'),
   });
-  const onWritten = (): void => {
-    reportMembership(plan);
+  const onWritten = (written: RestorePlan): void => {
+    reportMembership(written);
     const problem = rootProblem(dataDir);
     if (problem !== undefined) logLine('warn', problem, {});
   };

@@ -1,10 +1,11 @@
-// Makes a restore atomic, wherever the WAL is, by building everything under temporary names. A WAL
-// inside the member's directory is renamed along with it.
+// Makes a restore atomic, wherever the WAL is, by building everything under temporary names. Either
+// directory may be the mount point of a new volume, so those names are inside them.
 
-import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { makeDirectoriesSync, moveSync, removeSync } from '../../lib/process/durable-files.ts';
+import { LOST_AND_FOUND } from '../../server/storage/data-dir.ts';
 
 export interface RestorePlaces {
   /** Where member/snap is built. */
@@ -33,7 +34,7 @@ export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
   const abandon = (): void => {
     for (const path of made.reverse()) rmSync(path, { recursive: true, force: true });
   };
-  const wal = below === undefined ? `${walDir}.part` : join(partial, below);
+  const wal = below === undefined ? join(walDir, 'wal.part') : join(partial, below);
   try {
     make(join(partial, 'snap'));
     make(dirname(wal));
@@ -48,8 +49,12 @@ export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
   const commit = (): void => {
     removeSync(scratch);
     if (below === undefined) {
-      moveSync(wal, walDir);
-      made.push(walDir);
+      // A new log is one segment.
+      for (const name of readdirSync(wal)) {
+        moveSync(join(wal, name), join(walDir, name));
+        made.push(join(walDir, name));
+      }
+      removeSync(wal);
     }
     moveSync(partial, member);
   };
@@ -57,16 +62,14 @@ export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
 }
 
 function checkPlaces(dataDir: string, walDir: string): void {
-  const found = statSync(dataDir, { throwIfNoEntry: false });
-  if (found !== undefined && (!found.isDirectory() || readdirSync(dataDir).length > 0)) {
+  if (!isFresh(dataDir, walDir)) {
     throw refused(`data-dir ${JSON.stringify(dataDir)} not empty or could not be read`);
   }
   if (walDir === '') return;
-  if (existsSync(walDir)) throw refused(`wal-dir ${JSON.stringify(walDir)} exists`);
+  if (!isFresh(walDir, '')) {
+    throw refused(`wal-dir ${JSON.stringify(walDir)} exists and is not empty: move its files away`);
+  }
   const member = join(dataDir, 'member');
-  // A failed restore deletes this directory, so it must not contain existing files.
-  const partial = `${walDir}.part`;
-  if (existsSync(partial)) throw refused(`${JSON.stringify(partial)} exists; remove it first`);
   const isAbove = maybeBelow(walDir, member) !== undefined;
   const isTaken = [join(member, 'snap'), join(member, 'rocks'), `${member}.part`].some(
     (taken) => maybeBelow(taken, walDir) !== undefined,
@@ -74,6 +77,15 @@ function checkPlaces(dataDir: string, walDir: string): void {
   if (isAbove || isTaken) {
     throw refused(`wal-dir ${JSON.stringify(walDir)} overlaps the member's other data`);
   }
+}
+
+/** Whether it is missing, or as empty as a new volume. That of the log may be mounted in it. */
+function isFresh(directory: string, walDir: string): boolean {
+  const found = statSync(directory, { throwIfNoEntry: false });
+  if (found === undefined) return true;
+  const isExpected = (name: string): boolean =>
+    name === LOST_AND_FOUND || (walDir !== '' && resolve(directory, name) === resolve(walDir));
+  return found.isDirectory() && readdirSync(directory).every(isExpected);
 }
 
 /** `path` relative to `directory`: empty if they are equal, undefined if it is outside. */

@@ -5,16 +5,13 @@ import { RESTORE_BUMP } from '../../lib/base/limits.ts';
 import { RAISE_MARK_KEY, raisedRevision } from '../../lib/base/revision-raise.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';
-import { BboltReader, type Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
-import { writeBboltFile } from '../../server/storage/bbolt/bbolt-writer.ts';
-import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { ROWS_PER_BATCH } from './limits.ts';
+import type { BboltReader, Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { META_BUCKET, MetaKey, metaValue } from './revision-record.ts';
 
 /** A number is added to the revision. `auto` also leaves the mark of lib/base/revision-raise.ts. */
 export type RevisionBump = number | 'auto';
 
-export type MetaChange = readonly [key: Uint8Array, value: Uint8Array | undefined];
+export type Change = readonly [key: Uint8Array, value: Uint8Array | undefined];
 
 /**
  * `auto` for the only member of a cluster. It needs no agreement, so the revision is taken from the
@@ -58,33 +55,20 @@ function salvageMark(reader: BboltReader): Uint8Array {
   return concatBytes(keys.map((key) => metaValue(reader.pairs(META_BUCKET), key) ?? EMPTY_BYTES));
 }
 
-/** The records of the bucket "meta", in order, with new values. Undefined deletes a key. */
-export function changedMeta(reader: BboltReader, changes: readonly MetaChange[]): Pair[] {
-  const kept = [...reader.pairs(META_BUCKET)].filter(
+/** The records of a small bucket, in order, with new values. Undefined deletes a key. */
+export function changedPairs(
+  reader: BboltReader,
+  bucket: Uint8Array,
+  changes: readonly Change[],
+): Pair[] {
+  const kept = [...reader.pairs(bucket)].filter(
     ([key]) => !changes.some(([changed]) => equalBytes(key, changed)),
   );
   const added = changes.flatMap(([key, value]): Pair[] => (value ? [[key, value]] : []));
   return [...kept, ...added].sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
-/** Copies a database, and adds the mark. */
-export async function copyWithRaiseMark(source: string, target: string): Promise<void> {
-  const file = NODE_FILE_SYSTEM.open(source, 'read');
-  try {
-    const reader = new BboltReader(file);
-    const others = reader.bucketNames().filter((name) => !equalBytes(name, META_BUCKET));
-    const buckets = [
-      {
-        name: META_BUCKET,
-        batches: [changedMeta(reader, [[RAISE_MARK_KEY, salvageMark(reader)]])],
-      },
-      ...others.map((name) => ({ name, batches: reader.batches(name, ROWS_PER_BATCH) })),
-    ];
-    await writeBboltFile(
-      target,
-      buckets.sort((a, b) => Buffer.compare(a.name, b.name)),
-    );
-  } finally {
-    file.close();
-  }
+/** The bucket "meta" of a salvaged file. */
+export function withSalvageMark(reader: BboltReader): Pair[] {
+  return changedPairs(reader, META_BUCKET, [[RAISE_MARK_KEY, salvageMark(reader)]]);
 }

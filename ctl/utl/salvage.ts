@@ -24,9 +24,10 @@ import {
 } from './log-tail.ts';
 import { isCompactionMark, KEY_BUCKET, mainRevision, revisionKey } from './revision-record.ts';
 import { Losses } from './salvage-losses.ts';
+import type { UsersLoss } from './salvaged-file.ts';
 
 /** Writes the database of the member to `file`, and prints the losses. */
-export async function salvageInto(paths: DataPaths, { scratch, file }: Target): Promise<void> {
+export async function salvageInto(paths: DataPaths, { scratch, file }: Target): Promise<UsersLoss> {
   const options = { directory: paths.rocks, logger: SILENT_LOGGER, temporaryDirectory: scratch };
   const store = await salvageStore(options);
   try {
@@ -46,6 +47,8 @@ export async function salvageInto(paths: DataPaths, { scratch, file }: Target): 
     // Without the log, nothing can be said of the newest writes.
     if (found.length === 0 && ofLog[0]?.startsWith('lost')) lines[0] += ' in the store';
     for (const line of [...lines, ...ofLog]) writeOut(`${line}\n`);
+    if (!store.lacksMeta) return 'none';
+    return store.hasOutdatedMeta ? 'outdated' : 'missing';
   } finally {
     await store.close();
   }
@@ -98,10 +101,6 @@ function damageLines({ blanked, dropped, lacksMeta, logProblem }: SalvagedStore)
   const lines = blanked.map(({ table, offset }) => `damaged: ${table} at byte ${offset}`);
   lines.push(...dropped.map(({ name, problem }) => `damaged: ${name} ${problem}`));
   if (logProblem !== undefined) lines.push(`damaged: ${logProblem}`);
-  if (lacksMeta) {
-    lines.push(
-      'lost: possibly leases, users, roles, and that authentication is on; check them after the restore',
-    );
-  }
+  if (lacksMeta) lines.push('lost: possibly leases, users and roles');
   return lines;
 }

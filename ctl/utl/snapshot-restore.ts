@@ -2,11 +2,13 @@
 // WAL of a new cluster. It uses Go etcd's layout, so either server can start from it. The `member`
 // directory appears atomically. etcd: etcdutl/snapshot/v3_snapshot.go.
 
+import { randomUUID } from 'node:crypto';
 import { equalBytes, uint64Bytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { RAISE_MARK_KEY } from '../../lib/base/revision-raise.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { type BootstrapLog, bootstrapLog } from '../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../server/cluster/member.ts';
+import { restoredClusterId } from '../../server/cluster/member-id.ts';
 import { SOURCE_MEMBERS_KEY } from '../../server/cluster/source-members.ts';
 import { v2StoreJson } from '../../server/cluster/v2-store.ts';
 import type { BboltReader, Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
@@ -22,13 +24,19 @@ import { ROWS_PER_BATCH } from './limits.ts';
 import type { RestoreTarget } from './restore-flags.ts';
 import { prepareRestore, type RestorePlaces } from './restore-places.ts';
 import type { RestorePlan } from './restore-plan.ts';
-import { USERS_BUCKET, usersWith } from './restored-admin.ts';
+import {
+  type Admin,
+  AUTH_BUCKET,
+  USERS_BUCKET,
+  usersWith,
+  withRaisedAuthRevision,
+} from './restored-users.ts';
 import {
   bumpedRevision,
+  type Change,
   type ClockBump,
-  changedMeta,
+  changedPairs,
   isSalvaged,
-  type MetaChange,
   type RevisionBump,
 } from './revision-bump.ts';
 import {
@@ -98,18 +106,28 @@ async function writeMember(
   const log = firstLog(plan);
   const progress = new Progress('restoring snapshot', 'bytes');
   try {
-    await withDatabase(options.snapshotPath, async (reader, file) => {
+    const clusterId = await withDatabase(options.snapshotPath, async (reader, file) => {
       if (!options.skipHashCheck) checkHash(file);
       progress.expect(file.sizeBytes());
-      const sources = buckets(reader, { plan, log, options });
-      await writeBboltFile(`${places.snap}/db`, withProgress(sources, progress));
+      const bump = options.revisionBump ?? (isSalvaged(reader) ? 'auto' : 0);
+      const rewrite = { plan, log, bump, admin: options.admin, lastRevision: 0 };
+      await writeBboltFile(`${places.snap}/db`, withProgress(buckets(reader, rewrite), progress));
       saveRaftSnapshot(places.snap, { plan, log, reader });
+      return clusterIdOf(rewrite);
     });
-    await writeLog(places.wal, plan, log);
-    options.onWritten?.();
+    await writeLog(places.wal, { ...plan, clusterId }, log);
+    options.onWritten?.({ ...plan, clusterId });
   } finally {
     progress.end();
   }
+}
+
+/** With a number for the bump it is etcd's, since etcd's own tool may restore the other machines. */
+function clusterIdOf({ plan, bump, lastRevision }: Rewrite): bigint {
+  if (typeof bump === 'number' || plan.continued !== undefined) return plan.clusterId;
+  // A lone member need not agree with others, so even a second restore of one file differs.
+  const source = plan.members.length === 1 ? randomUUID() : String(lastRevision);
+  return restoredClusterId(plan.clusterId, source);
 }
 
 function firstLog({ members, continued }: RestorePlan): BootstrapLog {
@@ -152,7 +170,10 @@ function checkHash(file: DiskFile): void {
 interface Rewrite {
   readonly plan: RestorePlan;
   readonly log: BootstrapLog;
-  readonly options: RestoreOptions;
+  readonly bump: Bump;
+  readonly admin: Admin | undefined;
+  /** The source's revision. Set when the bucket "key" is written, unless the bump is 0. */
+  lastRevision: number;
 }
 
 /** The snapshot's buckets, with the membership and some "meta" values replaced. */
@@ -162,23 +183,20 @@ function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource
     if (!names.some((name) => equalBytes(name, needed))) names.push(needed);
   }
   names.sort((a, b) => Buffer.compare(a, b));
-  const bump = rewrite.options.revisionBump ?? (isSalvaged(reader) ? 'auto' : 0);
-  // "key" sorts before "meta", so the last revision is known when "meta" is written.
-  let lastRevision = 0;
-  const onRevision = (revision: number): void => {
-    lastRevision = revision;
-  };
+  const { bump, admin } = rewrite;
   for (const name of names) {
     if (equalBytes(name, MEMBERS_BUCKET)) {
       yield { name, batches: [membersPairs(rewrite.plan)] };
     } else if (equalBytes(name, REMOVED_BUCKET)) {
       yield { name, batches: [removedPairs(rewrite.plan)] };
     } else if (equalBytes(name, META_BUCKET)) {
-      yield { name, batches: metaBatches(reader, rewrite, () => bumpMarks(bump, lastRevision)) };
-    } else if (equalBytes(name, USERS_BUCKET) && rewrite.options.admin !== undefined) {
-      yield { name, batches: usersWith(reader, rewrite.options.admin) };
+      yield { name, batches: metaBatches(reader, rewrite) };
+    } else if (equalBytes(name, USERS_BUCKET) && admin !== undefined) {
+      yield { name, batches: usersWith(reader, admin) };
+    } else if (equalBytes(name, AUTH_BUCKET) && typeof bump === 'object') {
+      yield { name, batches: [withRaisedAuthRevision(reader, bump.wallMs)] };
     } else if (equalBytes(name, KEY_BUCKET) && bump !== 0) {
-      yield { name, batches: bumpedBatches(reader, bump, onRevision) };
+      yield { name, batches: bumpedBatches(reader, rewrite) };
     } else {
       yield { name, batches: reader.batches(name, ROWS_PER_BATCH) };
     }
@@ -198,12 +216,9 @@ function removedPairs({ continued }: RestorePlan): readonly Pair[] {
     .sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
-/** All records, followed by an empty one unless the bump is `auto`. Reports the source's revision. */
-function* bumpedBatches(
-  reader: BboltReader,
-  bump: Bump,
-  onRevision: (revision: number) => void,
-): Generator<readonly Pair[]> {
+/** All records, followed by an empty one unless the bump is `auto`. */
+function* bumpedBatches(reader: BboltReader, rewrite: Rewrite): Generator<readonly Pair[]> {
+  const { bump } = rewrite;
   let last = 0;
   for (const batch of reader.batches(KEY_BUCKET, ROWS_PER_BATCH)) {
     last = mainRevision(batch.at(-1)?.[0] ?? new Uint8Array());
@@ -214,15 +229,15 @@ function* bumpedBatches(
     const mark = metaValue(reader.pairs(META_BUCKET), key);
     if (mark !== undefined) last = Math.max(last, mainRevision(mark));
   }
-  onRevision(last);
+  rewrite.lastRevision = last;
   if (bump !== 'auto') yield [[revisionKey(bumpedRevision(last, bump)), new Uint8Array()]];
 }
 
-function bumpMarks(bump: Bump, last: number): MetaChange[] {
+function bumpMarks(bump: Bump, last: number): Change[] {
   if (bump === 0) return [[RAISE_MARK_KEY, undefined]];
   const isAuto = bump === 'auto';
   const bumped = revisionKey(bumpedRevision(last, bump));
-  const marks: MetaChange[] = [
+  const marks: Change[] = [
     [MetaKey.scheduledCompact, bumped],
     [RAISE_MARK_KEY, isAuto ? revisionKey(last) : undefined],
   ];
@@ -230,18 +245,16 @@ function bumpMarks(bump: Bump, last: number): MetaChange[] {
   return isAuto ? [...marks, [MetaKey.finishedCompact, bumped]] : marks;
 }
 
-function* metaBatches(
-  reader: BboltReader,
-  { plan, log }: Rewrite,
-  marks: () => readonly MetaChange[],
-): Generator<readonly Pair[]> {
+/** "key" sorts before "meta", so the last revision is known when this runs. */
+function* metaBatches(reader: BboltReader, rewrite: Rewrite): Generator<readonly Pair[]> {
+  const { plan, log, bump, lastRevision } = rewrite;
   const source = [...reader.pairs(MEMBERS_BUCKET)].map(([, json]) => utf8Text(json));
   const isLeftAlone = plan.members.length === 1 && source.length > 1;
-  yield changedMeta(reader, [
+  yield changedPairs(reader, META_BUCKET, [
     [MetaKey.consistentIndex, uint64Bytes(BigInt(log.hardState.commit))],
     [MetaKey.term, uint64Bytes(BigInt(log.hardState.term))],
     [SOURCE_MEMBERS_KEY, isLeftAlone ? utf8Bytes(`[${source.join()}]`) : undefined],
-    ...marks(),
+    ...bumpMarks(bump, lastRevision),
   ]);
 }
 

@@ -11,6 +11,7 @@ import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile } from '../../lib/process/durable-files.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { hasLogFromBeforeRestore } from '../../server/member/boot/unused-restore.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
@@ -34,9 +35,9 @@ import {
   storedIn,
   type Target,
 } from './log-tail.ts';
-import { copyWithRaiseMark } from './revision-bump.ts';
 import { MetaKey } from './revision-record.ts';
 import { salvageInto } from './salvage.ts';
+import { finishSalvage, type UsersLoss } from './salvaged-file.ts';
 
 export function isDataDir(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -98,14 +99,14 @@ export async function saveStore(paths: DataPaths, file: string, isSalvage: boole
   const scratch = mkdtempSync(join(dirname(resolve(file)), 'etcd-store-'));
   try {
     const target = { scratch, file: isSalvage ? join(scratch, 'salvaged.db') : part.path };
+    let loss: UsersLoss = 'none';
     if (isSalvage && (await maybeBbolt(paths.dataDir)) === undefined) {
-      await explained(paths, () => salvageInto(paths, target), '');
+      loss = await explained(paths, () => salvageInto(paths, target), '');
     } else {
       const read = await readMember(paths, target, isSalvage ? printLostLog : refuseLostLog);
       if (read.file !== target.file) await copyBbolt(read.file, target.file);
     }
-    // Clients may have seen revisions that are lost, or that now have other content.
-    if (isSalvage) await copyWithRaiseMark(target.file, part.path);
+    if (isSalvage) await finishSalvage(target.file, part.path, loss);
     addHash(part.path);
     await publishFile(part.path, file);
   } finally {
@@ -134,7 +135,9 @@ export async function readMember(
     return { file: target.file, tail };
   }
   const stored = storedIn(database);
-  const tail = readLogTail(paths.wal, stored);
+  const tail: LogTail = hasLogFromBeforeRestore(paths)
+    ? { kind: 'unusable', reason: `the log in ${paths.wal} is from before the restore` }
+    : readLogTail(paths.wal, stored);
   if (tail.kind !== 'read') onLostLog(tail.reason, stored);
   if (!hasWrites(tail)) return { file: database, tail };
   await exportWithLogTail(database, tail, target);

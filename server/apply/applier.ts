@@ -329,6 +329,7 @@ export class Applier {
       }
       case 'revisionRaise':
         this.#raise(command.request.revision);
+        this.#deps.auth.raiseRevision(command.request.authRevision);
         break;
       case 'downgradeVersionTest':
         break;

@@ -8,6 +8,7 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { isEncryptedName } from '../../lib/bucket/encrypted-bucket.ts';
 import { formatId } from '../cluster/member.ts';
+import { familyOf } from '../cluster/member-id.ts';
 import { putBytes } from './bucket-bytes.ts';
 import { unsortedFiles } from './listing.ts';
 import { chainPath, claimName, clusterOfHead, isChainFile, type Writer } from './names.ts';
@@ -23,12 +24,19 @@ export class FolderError extends Error {
   override readonly name: string = 'FolderError';
 }
 
-export function otherHistoryError({ clusterId }: Cluster): FolderError {
-  const folder = formatId(clusterId);
+/** It names no folder to restore: after a restore, this one has the history that was given up. */
+export function otherHistoryError(folder: string): FolderError {
   return new FolderError(
-    `the folder ${folder} of the archive holds the history of an earlier cluster with this ID, and this cluster began empty: ` +
-      `restore that history with "etcdutl restore --archive ARCHIVE/${folder}" (docs/restore.md), ` +
+    `the folder ${folder} of the archive holds the history of an earlier cluster with these flags, and this cluster began empty: ` +
+      'restore with "etcdutl restore --archive ARCHIVE", which lists the folders with their times if there are several (docs/restore.md), ' +
       'or keep this cluster and move that folder away or set another --archive-url',
+  );
+}
+
+export function inUseError({ clusterId }: Cluster): FolderError {
+  return new FolderError(
+    `a running cluster with the same ID writes to the folder ${formatId(clusterId)} of the archive, and this restored one would take it over: ` +
+      'for a trial, start without --archive-url; to replace that cluster, stop it first',
   );
 }
 
@@ -59,18 +67,32 @@ export async function claimFolder(claim: Claim): Promise<void> {
   const name = claimName(writer, origin);
   if ((await bucket.find(name)) !== undefined) return;
   const isFree = !(await hasHistory(bucket, writer, chain)) || (await isOwnHistory(claim));
-  if (!isFree) throw otherHistoryError(writer);
+  if (!isFree) throw otherHistoryError(formatId(writer.clusterId));
   await putBytes(bucket, name, utf8Bytes('{}\n'));
 }
 
 /** Whether the folder has a head, a base or a segment, apart from the files of `ownChain`. */
-export function hasHistory(bucket: Bucket, cluster: Cluster, ownChain?: string): Promise<boolean> {
+function hasHistory(bucket: Bucket, cluster: Cluster, ownChain?: string): Promise<boolean> {
   const own = ownChain === undefined ? undefined : chainPath(formatId(cluster.clusterId), ownChain);
   return hasFile(bucket, cluster, (name) =>
     isChainFile(name)
       ? own === undefined || !name.startsWith(own)
       : clusterOfHead(name) !== undefined,
   );
+}
+
+/** A folder with a history of this cluster ID, or of a restore with the same flags. */
+export async function folderOfFamily(
+  bucket: Bucket,
+  cluster: Cluster,
+): Promise<string | undefined> {
+  const own = formatId(cluster.clusterId);
+  for await (const { name } of unsortedFiles(bucket, familyOf(cluster.clusterId))) {
+    const isOfFolder = name.indexOf('/') === own.length;
+    if (isOfFolder && (isChainFile(name) || clusterOfHead(name) !== undefined))
+      return name.slice(0, own.length);
+  }
+  return undefined;
 }
 
 /** A leader of 0.7.0 writes no claim, and a bucket's lifecycle rule may delete one. */

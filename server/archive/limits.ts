@@ -114,6 +114,9 @@ export const STOP_MS_MAX = 3_000;
 export const LOOK_MS_MAX = 2_000;
 export const FIRST_LOOK_MS_MAX = 5_000;
 
+/** A restore under the old ID waits for two intervals without a head, but systemd for only 90 s. */
+export const SILENCE_MS_MAX = 30_000;
+
 /** Entries that a replay applies per batch. */
 export const REPLAY_STEP_ENTRIES = 1_000;
 

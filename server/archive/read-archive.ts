@@ -2,7 +2,7 @@
 import type { Bucket, Lister } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
-import type { FoundBase } from './find-replay.ts';
+import { type FoundBase, timeText } from './find-replay.ts';
 import { readChains, unsortedFiles } from './listing.ts';
 import { type ChainListing, clusterOfHead, isForeign, listChains } from './names.ts';
 import { followStray, readHead } from './read-head.ts';
@@ -27,12 +27,30 @@ export async function readArchive(bucket: Bucket): Promise<ArchiveContents> {
   const { head, damage } = await readHead(bucket, cluster);
   const chains = await readChains(own, '');
   const clusters = [...new Set([cluster, ...chains.map((chain) => chain.cluster)])];
-  if (clusters.length > 1) {
-    throw new ArchiveError(
-      `the archive holds several clusters: name the folder of one of them, ${clusters.join(' or ')}`,
-    );
-  }
+  if (clusters.length > 1) throw await severalClustersError(bucket, clusters);
   return { head: head && (await followStray(bucket, head, chains)), chains, damage };
+}
+
+/** Each restore begins a folder, so the newest is usually meant. It may also be another cluster's. */
+async function severalClustersError(
+  bucket: Bucket,
+  clusters: readonly string[],
+): Promise<ArchiveError> {
+  const ends = await Promise.all(
+    clusters.map(async (name) => ({
+      name,
+      endMs: (await readHead(bucket, name)).head?.completeMs ?? 0,
+    })),
+  );
+  const folders = ends
+    .sort((a, b) => b.endMs - a.endMs)
+    .map(
+      ({ name, endMs }) =>
+        `${name} (${endMs > 0 ? `written until ${timeText(endMs)}` : 'no readable head'})`,
+    );
+  return new ArchiveError(
+    `the archive holds several clusters: add the folder of one of them to its path; the newest comes first: ${folders.join(', ')}`,
+  );
 }
 
 /** Stops at the first file of an archive, which has a hundred thousand. */

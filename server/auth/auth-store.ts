@@ -184,6 +184,13 @@ export class AuthStore implements PasswordSource {
     return this.#tokens.assign({ name, simpleToken, index, revision: this.#revision });
   }
 
+  /** Outdates every JWT with a lower revision. Does nothing unless `revision` is higher. */
+  raiseRevision(revision: number): void {
+    if (!Number.isSafeInteger(revision) || revision <= this.#revision) return;
+    this.#revision = revision - 1;
+    this.#commitRevision();
+  }
+
   // ---- users
 
   /** In the order of the bytes of their names. */

@@ -31,3 +31,17 @@ function firstBytes(input: Uint8Array): bigint {
   const sum = createHash('sha1').update(input).digest();
   return new DataView(sum.buffer, sum.byteOffset).getBigUint64(0);
 }
+
+/**
+ * The ID of a cluster that was restored with `--bump-revision auto`. Its members thus accept none of
+ * the old cluster, and archive to a folder of their own. The upper half remains that of
+ * `clusterId`, which shows that both come from the same flags. Not in etcd.
+ */
+export function restoredClusterId(clusterId: bigint, source: string): bigint {
+  return clusterId ^ (firstBytes(utf8Bytes(source)) >> 32n);
+}
+
+/** The hexadecimal digits with which a cluster's ID and those of its restores begin. */
+export function familyOf(clusterId: bigint): string {
+  return (clusterId >> 32n).toString(16);
+}

@@ -20,6 +20,7 @@ import { CALLS_GRACE_MS, HASH_QUESTION_MS } from './parts/limits.ts';
 import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from './parts/member-edges.ts';
 import type { MemberParts } from './parts/member-parts.ts';
 import { findMemoryBudget } from './parts/memory-limit.ts';
+import { FounderCheck } from './peers/founder-check.ts';
 import { type KeptTokens, keepTokens } from './peers/kept-tokens.ts';
 import { leaderLinks } from './peers/leader-links.ts';
 import { openPeerListeners } from './peers/peer-listeners.ts';
@@ -108,8 +109,16 @@ function connect(
       ),
   });
   const tokenLogger = logging.logger('identity/token-journal.ts');
-  const tokens = keepTokens(member, (): PeerConnector => transport.connector, tokenLogger);
-  const network: PeerNetwork = createPeerNetwork(member, ports, logging, tokens?.answer);
+  const founders = new FounderCheck(member, logging.logger('member/peers/founder-check.ts'));
+  const trusts = (id: bigint): boolean => founders.trusts(id);
+  const connector = (): PeerConnector => transport.connector;
+  const tokens = keepTokens(member, { connector, trusts }, tokenLogger);
+  const network: PeerNetwork = createPeerNetwork(
+    member,
+    founders.guard(ports),
+    logging,
+    tokens?.answer,
+  );
   const { transport, peerClient } = network;
   const raise = new RaiseSupport(member);
   network.server.prependListener('request', ({ headers }) => {
@@ -118,14 +127,21 @@ function connect(
     notePriority(member, headers);
   });
   const { leases } = ports;
-  const sockets = new MemberSockets(context, { member, services, network, leases, tokens });
+  const sockets = new MemberSockets(context, {
+    member,
+    services,
+    network,
+    leases,
+    tokens,
+    founders,
+  });
   const { reaches } = member.host;
   const { clusterId } = member.membership;
   return {
     ...leaderLinks(member, network),
     urls: sockets.urls,
     send: (all) => {
-      const messages = raise.filter(support.filter(all));
+      const messages = raise.filter(support.filter(founders.filter(all)));
       transport.send(reaches === undefined ? messages : messages.filter(({ to }) => reaches(to)));
     },
     flush: () => sockets.flush(),
@@ -138,10 +154,11 @@ function connect(
     activeSinceMs: (id) => transport.activeSince(id),
     activePeers: () => transport.activePeers(),
     raiseVerdict: () => raise.verdict(),
-    askHash: ({ peerUrls }, revision) =>
+    isRestored: () => founders.isRestored,
+    askHash: ({ id, peerUrls }, revision) =>
       fetchHashKv(
         peerClient,
-        { urls: peerUrls, timeoutMs: HASH_QUESTION_MS },
+        { urls: trusts(id) ? peerUrls : [], timeoutMs: HASH_QUESTION_MS },
         { clusterId, revision },
       ),
     openPeers: () => sockets.openPeers(),
@@ -155,6 +172,7 @@ interface Served extends Pick<PeerPorts, 'leases'> {
   readonly services: Services;
   readonly network: PeerNetwork;
   readonly tokens: KeptTokens | undefined;
+  readonly founders: FounderCheck;
 }
 
 /** Declares the components that listen. */
@@ -181,7 +199,13 @@ class MemberSockets {
 
   async openPeers(): Promise<void> {
     const { config, logging, life } = this.#context;
-    const { member, network, services, tokens } = this.#served;
+    const { member, network, services, tokens, founders } = this.#served;
+    await life.start({
+      name: 'founder check',
+      phase: 'duties',
+      start: () => founders.start(network.transport.connector),
+      close: (cancel) => cancel(),
+    });
     await life.start({
       name: 'tokens',
       phase: 'archive',
@@ -207,7 +231,8 @@ class MemberSockets {
   }
 
   async openClients(isRemoved: () => boolean): Promise<void> {
-    const { member, services } = this.#served;
+    const { member, services, founders } = this.#served;
+    founders.save();
     const close = (open: readonly Listeners[], graceMs: number): Promise<unknown> =>
       Promise.all(open.map((listeners) => listeners.close(graceMs)));
     this.#clients = await this.#context.life.start({

@@ -35,7 +35,7 @@ const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
 
 /** Names a file system may bring into an otherwise empty directory. */
-const LOST_AND_FOUND = 'lost+found';
+export const LOST_AND_FOUND = 'lost+found';
 
 /** The expected file and subdirectory names of a directory. */
 interface Contents {
@@ -49,7 +49,7 @@ const DATA_DIR: Contents = {
   directories: /^member(?:\.replaced-[0-9a-f]+)?$/,
 };
 const MEMBER: Contents = {
-  files: /^(?:PASSWORD|TOKENS)(?:\.tmp)?$/,
+  files: /^(?:PASSWORD|RESTORE|TOKENS)(?:\.tmp)?$/,
   directories: /^(?:wal|snap|rocks(?:\.old(?:\.\d+)?)?|verify\.tmp)$/,
 };
 const SNAP: Contents = {

@@ -1,5 +1,5 @@
-// Three small JSON files that carry work across restarts: the progress of the scrubber, known
-// damage with its repairs, and the replacement of a member. Earlier releases ignore them, and an
+// Small JSON files that carry work across restarts: the progress of the scrubber, known damage with
+// its repairs, the replacement of a member, and a restore. Earlier releases ignore them, and an
 // unreadable one counts as absent.
 
 import { readFileSync } from 'node:fs';
@@ -25,6 +25,14 @@ export interface ReplacementRecord {
   /** Empty until the learner is added. */
   readonly newId: string;
   readonly otherPeerUrls: readonly string[];
+}
+
+/** Written at the first start after a restore. */
+export interface RestoreRecord {
+  /** A fingerprint of the restored data; empty for a lone member. */
+  readonly source: string;
+  /** The IDs of the restored members, in hexadecimal. */
+  readonly founders: readonly string[];
 }
 
 export function readScrubRecord({ rocks }: DataPaths): ScrubRecord {
@@ -62,6 +70,16 @@ export function readReplacement(dataDir: string): ReplacementRecord | undefined 
 export function writeReplacement(dataDir: string, record: ReplacementRecord | undefined): void {
   if (record === undefined) removeSync(`${dataDir}/REPLACEMENT`);
   else write(`${dataDir}/REPLACEMENT`, record);
+}
+
+export function readRestoreRecord({ member }: DataPaths): RestoreRecord | undefined {
+  const none = { source: '', founders: [] };
+  const record = read(`${member}/RESTORE`, none);
+  return record === none ? undefined : record;
+}
+
+export function writeRestoreRecord({ member }: DataPaths, record: RestoreRecord): void {
+  write(`${member}/RESTORE`, record);
 }
 
 function read<T extends object>(file: string, absent: T, defaults: Partial<T> = {}): T {

@@ -215,16 +215,26 @@ describe('snapshot restore', () => {
     const places = ['--data-dir', under('p'), '--wal-dir', '/dev/null/wal'];
     const { status, stderr } = await utl.run(['snapshot', 'restore', snapshot, ...places]);
     expect(status).toBe(1);
-    expect(stderr).toContain('mkdir /dev/null: file exists');
+    expect(stderr).toContain('mkdir /dev/null/wal: not a directory');
     expect(existsSync(under('p'))).toBe(false);
   });
 
-  it('leaves a directory alone that has the temporary name of the log', async () => {
-    mkdirSync(under('taken.part/theirs'), { recursive: true });
-    const places = ['--data-dir', under('t'), '--wal-dir', under('taken')];
-    const { stderr } = await utl.run(['snapshot', 'restore', snapshot, ...places]);
-    expect(stderr).toContain('taken.part" exists');
-    expect(readdirSync(under('taken.part'))).toEqual(['theirs']);
+  it.each([
+    ['beside', 'v1', 'v1.log'],
+    ['in', 'v2', 'v2/log'],
+  ])("takes new volumes, with the log's %s that of the data", async (_, dataDir, walDir) => {
+    for (const path of [dataDir, walDir])
+      mkdirSync(under(`${path}/lost+found`), { recursive: true });
+    const places = ['--data-dir', under(dataDir), '--wal-dir', under(walDir)];
+    const failed = await utl.run(['snapshot', 'restore', under('missing.db'), ...places]);
+    expect([failed.status, readdirSync(under(walDir))]).toEqual([1, ['lost+found']]);
+    expect((await utl.run(['snapshot', 'restore', snapshot, ...places])).status).toBe(0);
+    const files = ['0000000000000000-0000000000000000.wal', 'lost+found'];
+    expect(readdirSync(under(walDir)).sort()).toEqual(files);
+
+    const again = await utl.run(['snapshot', 'restore', snapshot, '--wal-dir', under(walDir)]);
+    expect(again.stderr).toContain('exists and is not empty');
+    expect(readdirSync(under(walDir)).sort()).toEqual(files);
   });
 
   it('refuses flags that contradict each other', async () => {

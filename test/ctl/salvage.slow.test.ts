@@ -14,14 +14,18 @@ let utl: Tool;
 let run = 0;
 const wanted = new Map<string, { value: string; revision: number }>();
 
-async function withMember<T>(dataDir: string, use: (client: EtcdClient) => Promise<T>) {
+async function withMember<T>(
+  dataDir: string,
+  use: (client: EtcdClient) => Promise<T>,
+  credentials?,
+) {
   const [port] = await freePorts(1);
   const url = `http://127.0.0.1:${port}`;
   const flags = { 'listen-client-urls': url, 'advertise-client-urls': url, 'data-dir': dataDir };
   await using server = await startServer({
     flags: { ...flags, 'listen-peer-urls': 'http://127.0.0.1:0' },
   });
-  const client = new EtcdClient({ endpoints: [...server.clientUrls] });
+  const client = new EtcdClient({ endpoints: [...server.clientUrls], credentials });
   try {
     return await use(client);
   } finally {
@@ -62,6 +66,12 @@ const contentOf = (folder: string) =>
     .filter((name) => name.includes('rocks/') && fs.statSync(`${folder}/${name}`).isFile())
     .map((name) => `${name} ${fs.readFileSync(`${folder}/${name}`, 'base64')}`);
 
+async function resetRoot(dataDir: string) {
+  const { status } = await utl.run(['reset-password', `--data-dir=${dataDir}`], { stdin: 'new' });
+  expect(status).toBe(0);
+  return { user: 'root', password: 'new' };
+}
+
 /** Resolves with the report and the keys that differ, all of which the report must cover. */
 async function salvage(damage: (dataDir: string) => void) {
   const dataDir = `${utl.directory}/${run++}`;
@@ -78,8 +88,10 @@ async function salvage(damage: (dataDir: string) => void) {
     `--data-dir=${dataDir}.restored`,
     '--bump-revision=0',
   ]);
-  const { kvs, header } = await withMember(`${dataDir}.restored`, (client) =>
-    client.kv.get('', { prefix: true }),
+  const { kvs, header } = await withMember(
+    `${dataDir}.restored`,
+    (client) => client.kv.get('', { prefix: true }),
+    /^closed: /m.test(saved.stdout) ? await resetRoot(`${dataDir}.restored`) : undefined,
   );
   const found = new Map(kvs.map(({ key, value }) => [String(key), String(value)]));
   const ranges = [...saved.stdout.matchAll(/^lost: revisions? (\d+)(?: to (\d+))?$/gm)];
@@ -167,6 +179,48 @@ it.each([1, 2, 3])('reports every loss of five flipped bits, under seed %i', asy
   });
   expect(lost.length).toBeGreaterThanOrEqual(5);
   expect(lost.length).toBeLessThan(300);
+});
+
+describe('a salvage that may have lost users', () => {
+  const OLD_ROOT = { user: 'root', password: 'old' };
+  const read = (client) => client.kv.getString('secret');
+
+  beforeAll(async () => {
+    const dataDir = `${utl.directory}/users`;
+    await withMember(dataDir, async ({ kv, auth }) => {
+      await kv.put('secret', 'value');
+      for (const user of ['root', 'deleted-user']) {
+        await auth.userAdd(user, 'old');
+        await auth.userGrantRole(user, 'root');
+      }
+      await auth.enable();
+    });
+    const change = async ({ auth }) => {
+      await auth.userDelete('deleted-user');
+      await auth.roleAdd('later-role');
+    };
+    await withMember(dataDir, change, OLD_ROOT);
+    await withMember(dataDir, async () => undefined);
+  });
+
+  it.each([
+    ['the record that authentication is on', 'authEnabled'],
+    ['the deletion of a user', 'later-role'],
+  ])('comes back closed without %s', async (_, text) => {
+    const dataDir = `${utl.directory}/${text}`;
+    fs.cpSync(`${utl.directory}/users`, dataDir, { recursive: true });
+    flipBit(dataDir, /\.sst$/, text);
+    const saved = await utl.run(['snapshot', 'salvage', `${text}.db`, `--data-dir=${dataDir}`]);
+    const restored = `${dataDir}.restored`;
+    await utl.run(['snapshot', 'restore', `${text}.db`, `--data-dir=${restored}`]);
+    await expect(withMember(restored, read)).rejects.toThrow('user name is empty');
+    for (const user of ['deleted-user', 'root']) {
+      const login = withMember(restored, read, { user, password: user === 'root' ? '*' : 'old' });
+      await expect(login).rejects.toThrow('authentication failed');
+    }
+    expect(saved.stdout).toMatch(/^closed: .* etcdutl reset-password/m);
+    expect(await withMember(restored, read, await resetRoot(restored))).toBe('value');
+  });
 });
 
 it('neither a salvage nor a save calls the copy of a damaged bbolt file good', async () => {

@@ -8,4 +8,4 @@ case $SEED in *-*) ;; *) SEED="$SEED-$((SEED + 4))" ;; esac
 export SEED
 echo "replay: SEED=$SEED npm run test:slow -- histories, or with one seed: SEED=n npx vitest run FILE -t random"
 # shellcheck disable=SC2046 # one argument per file
-exec npx vitest run -t random "$@" test/sim/sim.slow.test.ts $(grep -rl --include='*.test.ts' seedsOr test/operator-sim)
+exec npx vitest run -t random "$@" test/sim/sim.slow.test.ts test/ctl/restore-histories.slow.test.ts $(grep -rl --include='*.test.ts' seedsOr test/operator-sim)

@@ -967,17 +967,20 @@ export function encodeInternalRaftRequest(m: InternalRaftRequest): Uint8Array {
 
 export interface RevisionRaiseRequest {
   readonly revision: number;
+  readonly authRevision: number;
 }
 
 export function createRevisionRaiseRequest(partial: Partial<RevisionRaiseRequest> = {}): RevisionRaiseRequest {
   return {
     revision: partial.revision ?? 0,
+    authRevision: partial.authRevision ?? 0,
   };
 }
 
 /** Reads a message that ends at `end`. */
 export function readRevisionRaiseRequest(r: Reader, end: number): RevisionRaiseRequest {
   let revision = 0;
+  let authRevision = 0;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -985,12 +988,16 @@ export function readRevisionRaiseRequest(r: Reader, end: number): RevisionRaiseR
         revision = r.int64();
         break;
       }
+      case 16: {
+        authRevision = r.int64();
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('RevisionRaiseRequest: field beyond the end');
-  return { revision };
+  return { revision, authRevision };
 }
 
 export function decodeRevisionRaiseRequest(
@@ -1004,6 +1011,7 @@ export function decodeRevisionRaiseRequest(
 export function sizeRevisionRaiseRequest(m: RevisionRaiseRequest): number {
   let size = 0;
   if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  if (m.authRevision !== 0) size += 1 + sizeInt64(m.authRevision);
   return size;
 }
 
@@ -1012,6 +1020,10 @@ export function writeRevisionRaiseRequest(m: RevisionRaiseRequest, out: Uint8Arr
   if (m.revision !== 0) {
     out[o++] = 8;
     o = writeInt64(m.revision, out, o);
+  }
+  if (m.authRevision !== 0) {
+    out[o++] = 16;
+    o = writeInt64(m.authRevision, out, o);
   }
   return o;
 }

@@ -30,6 +30,8 @@ export class ClusterQuestionError extends Error {
 export interface RemoteCluster {
   readonly clusterId: bigint;
   readonly members: readonly Member[];
+  /** See PeerNodePort.source. */
+  readonly source?: string | undefined;
 }
 
 /**
@@ -66,7 +68,8 @@ async function membersAt(
     const members = parseMembers(utf8Text(answer.body));
     const clusterId = maybeParseId(headerText(answer.headers, 'x-etcd-cluster-id'));
     if (clusterId === undefined) throw new Error('answer without a cluster ID');
-    return { clusterId, members };
+    const source = headerText(answer.headers, 'x-etcd-ts-restored-from') || undefined;
+    return { clusterId, members, source };
   } catch (error) {
     const address = `${url}/members`;
     logger.warn('failed to get cluster response', { address, error: String(error) });

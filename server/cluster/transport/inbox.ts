@@ -1,5 +1,5 @@
-// Passes network messages to Raft, except those from removed members, for other members or of
-// local-only types. etcd: etcdserver/server.go Process, raft/node.go Step.
+// Passes network messages to Raft, except those from removed members or another history, for other
+// members or of local-only types. etcd: etcdserver/server.go Process, raft/node.go Step.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { MessageType } from '../../../lib/proto/gen/raft.ts';
@@ -54,7 +54,7 @@ export class Inbox {
       });
       return TO_OTHER;
     }
-    return travels(message.type) ? undefined : TAKEN;
+    return travels(message.type) && this.#raft.admits?.(message) !== false ? undefined : TAKEN;
   }
 
   /**

@@ -35,7 +35,7 @@ export function requestHeaders(identity: Identity): Record<string, string> {
     'X-Server-Version': identity.serverVersion,
     'X-Min-Cluster-Version': identity.minClusterVersion,
     'X-Etcd-Cluster-ID': formatId(identity.clusterId),
-    'X-Etcd-Ts-Features': `quotas,raise${identity.takesFiles === true ? `,${FILES_FEATURE}` : ''}`,
+    'X-Etcd-Ts-Features': `quotas,raise,auth-raise${identity.takesFiles === true ? `,${FILES_FEATURE}` : ''}`,
     'X-Etcd-Ts-Leader-Priority': String(identity.leaderPriority ?? 0),
     'X-PeerURLs': identity.localPeerUrls.join(','),
   };

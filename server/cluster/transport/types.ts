@@ -33,6 +33,8 @@ export interface RaftPort {
   reportConnected(id: MemberId, incarnation: string): void;
   reportSnapshot(id: MemberId, ok: boolean): void;
   isRemoved(id: MemberId): boolean;
+  /** False for a message from another history of the cluster. Default: true. */
+  admits?(message: Message): boolean;
   /** True while no quorum needs this member, so it may be throttled. */
   isDispensable(): boolean;
 }
@@ -163,6 +165,8 @@ export interface LeaseTimes extends LeaseRenewal {
 export interface PeerNodePort {
   /** All members known here, in any order. */
   members(): readonly Member[];
+  /** A fingerprint of the data that the member was restored from; see restored-founders.ts. */
+  source?(): string | undefined;
   versions(): ServerVersions;
   isAuthEnabled(): boolean;
   status(): {

@@ -97,7 +97,7 @@ async function answering(
 }
 
 /** A restore writes a snapshot in term 1, and the first election begins term 2. */
-function isUnstartedRestore(snapshotIndex: number, { term }: HardState): boolean {
+export function isUnstartedRestore(snapshotIndex: number, { term }: HardState): boolean {
   return snapshotIndex > 0 && term === 1;
 }
 

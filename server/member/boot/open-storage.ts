@@ -53,6 +53,7 @@ import {
 } from './prepare-database.ts';
 import { type FoundLog, findLog } from './raft-log.ts';
 import { upgradeStore } from './store-upgrade.ts';
+import { requireLogOfRestore } from './unused-restore.ts';
 
 /** A member's open and locked storage, and the state read from it. */
 export interface OpenStorage extends MemberStorage {
@@ -112,6 +113,7 @@ export async function openStorage(given: StorageOptions): Promise<OpenStorage> {
   try {
     inspectDataDir(paths, options.logger);
     await options.recover?.();
+    requireLogOfRestore(paths, options.forceNewCluster !== undefined);
     const found = await judge(paths, snapshots, options);
     isFirstTakeover = hasDatabase(paths.member) && !existsSync(paths.rocks);
     await admit(found, paths, options);

@@ -5,17 +5,18 @@
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Bucket } from '../../../lib/bucket/bucket.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
-import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { PROCESS_SCHEDULER, wait } from '../../../lib/process/scheduler.ts';
 import { namesOf } from '../../archive/bucket-bytes.ts';
 import { isMarked } from '../../archive/entry-mark.ts';
 import {
   type FolderError,
-  hasHistory,
+  folderOfFamily,
+  inUseError,
   isEncrypted,
   otherHistoryError,
   plaintextError,
 } from '../../archive/folder-claim.ts';
-import { FIRST_LOOK_MS_MAX, LOOK_MS_MAX } from '../../archive/limits.ts';
+import { FIRST_LOOK_MS_MAX, LOOK_MS_MAX, SILENCE_MS_MAX } from '../../archive/limits.ts';
 import { claimName, claimsPath } from '../../archive/names.ts';
 import { readHead } from '../../archive/read-head.ts';
 import type { Head } from '../../archive/records.ts';
@@ -23,15 +24,24 @@ import { formatId } from '../../cluster/member.ts';
 import { fetchMembers } from '../../cluster/transport/cluster-queries.ts';
 import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
+import { dataPaths } from '../../storage/data-dir.ts';
 import { createAsker, verifiedCluster } from '../boot/bootstrap.ts';
 import { withDiscoveredMembers } from '../boot/discovered-members.ts';
 import { isFounding, readHistory, type StoredHistory } from '../boot/stored-history.ts';
+import { readUnusedRestore } from '../boot/unused-restore.ts';
 import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
 
 /** A member that is about to found a cluster. */
 interface Founder {
   readonly clusterId: bigint;
   readonly otherPeerUrls: readonly string[];
+}
+
+interface Look {
+  readonly head: Head | undefined;
+  /** A folder with another history, which this cluster would continue or overlook. */
+  readonly otherFolder: string | undefined;
+  readonly isPlainRefused: boolean;
 }
 
 /** Throws StartError. */
@@ -69,34 +79,70 @@ async function look(
 ): Promise<FolderError | undefined> {
   const isFounder = 'otherPeerUrls' in member;
   const bucket = await openBucket(url, store);
-  const read = async (): Promise<{ isOther: boolean; isPlainRefused: boolean }> => {
-    const { head } = await readHead(bucket, formatId(member.clusterId));
+  const readOwnHead = async (): Promise<Head | undefined> =>
+    (await readHead(bucket, formatId(member.clusterId))).head;
+  const read = async (): Promise<Look> => {
+    const head = await readOwnHead();
     const hasRecipients = keys.recipients.length + keys.recipientFiles.length > 0;
     return {
-      isOther: await (isFounder ? hasHistory(bucket, member) : differs(bucket, member, head)),
+      head,
+      otherFolder: await (isFounder
+        ? folderOfFamily(bucket, member)
+        : differs(bucket, member, head)),
       isPlainRefused: !hasRecipients && (await isEncrypted(bucket, member, head)),
     };
   };
-  const limitMs = isFounder ? FIRST_LOOK_MS_MAX : LOOK_MS_MAX;
-  const { isOther, isPlainRefused } = await within(limitMs, read()).finally(() => bucket.close());
-  if (isOther && !(isFounder && (await isFounded(config, member)))) {
-    return otherHistoryError(member);
+  try {
+    const limitMs = isFounder ? FIRST_LOOK_MS_MAX : LOOK_MS_MAX;
+    const { head, otherFolder, isPlainRefused } = await within(limitMs, read());
+    if (otherFolder !== undefined && !(isFounder && (await isFounded(config, member)))) {
+      return otherHistoryError(otherFolder);
+    }
+    if (isPlainRefused) return plaintextError(member);
+    const isInUse = head !== undefined && (await isTakingOver(config, member, head, readOwnHead));
+    return isInUse ? inUseError(member) : undefined;
+  } finally {
+    bucket.close();
   }
-  return isPlainRefused ? plaintextError(member) : undefined;
 }
 
-/** True only with proof: a member that was down lacks the end of its own cluster's archive. */
+/**
+ * Whether this is the first start of a restore under the ID of a cluster that still runs, as in a
+ * drill. A running leader writes a head in every interval, so a recent one is read again.
+ */
+async function isTakingOver(
+  config: ServerConfig,
+  { clusterId }: Founder | StoredHistory,
+  head: Head,
+  readAgain: () => Promise<Head | undefined>,
+): Promise<boolean> {
+  const restore = readUnusedRestore(dataPaths(config.dataDir, config.walDir));
+  if (restore === undefined || config.archive === undefined) return false;
+  const silenceMs = Math.min(2 * config.archive.intervalMs, SILENCE_MS_MAX);
+  const waitMs = Math.min(silenceMs, head.completeMs + silenceMs - Date.now());
+  if (waitMs <= 0) return false;
+  // The writers may be the other machines of this restore.
+  const isLate = (): Promise<boolean> =>
+    isFounded(config, { clusterId, otherPeerUrls: restore.peerUrls });
+  if (await isLate()) return false;
+  await wait(PROCESS_SCHEDULER, waitMs);
+  const later = await within(LOOK_MS_MAX, readAgain());
+  return later?.completeMs !== head.completeMs && !(await isLate());
+}
+
+/** The folder, only with proof: a member that was down lacks the end of its own cluster's archive. */
 async function differs(
   bucket: Bucket,
   history: StoredHistory,
   head: Head | undefined,
-): Promise<boolean> {
-  const { origin, committed } = history;
-  if (origin === undefined) return false;
+): Promise<string | undefined> {
+  const { clusterId, origin, committed } = history;
+  if (origin === undefined) return undefined;
   const claims = await namesOf(bucket, claimsPath(history));
-  if (claims.includes(claimName(history, origin)) || head === undefined) return false;
+  if (claims.includes(claimName(history, origin)) || head === undefined) return undefined;
   const entry = committed[head.last.index - 1];
-  return entry === undefined ? claims.length > 0 : !isMarked(entry, head.last);
+  const isOther = entry === undefined ? claims.length > 0 : !isMarked(entry, head.last);
+  return isOther ? formatId(clusterId) : undefined;
 }
 
 /** The other founders may have formed the cluster, and begun its archive, before this one came. */

@@ -187,3 +187,6 @@ export const FREE_SPACE_POLL_MS = 5000;
 
 /** 3,000 gRPC connections without TLS add 66 MB to the resident memory. */
 export const CONNECTION_BYTES = 22_000;
+
+/** A member that is kept out of a restored cluster is asked many times a second, but named rarely. */
+export const KEPT_OUT_REPORT_MS = 30_000;

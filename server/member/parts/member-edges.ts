@@ -73,6 +73,8 @@ export interface MemberLinks extends NetworkHooks {
   setSuspended(isSuspended: boolean): void;
   activePeers(): number;
   readonly raiseVerdict?: () => RaiseVerdict;
+  /** Whether this member's directory comes from a restore. Known after `openPeers`. */
+  readonly isRestored?: () => boolean;
   askHash(peer: Member, revision: number): Promise<PeerHashKv>;
   openPeers(): Promise<void>;
   /** Probes are answered from then on, and calls wait for `serve`. */

@@ -20,10 +20,16 @@ export interface KeptTokens {
   halt(): Promise<void>;
 }
 
+export interface TokenPeers {
+  readonly connector: () => PeerConnector;
+  /** False for a member that may have the tokens from before a restore. */
+  readonly trusts: (id: bigint) => boolean;
+}
+
 /** Undefined unless the tokens are simple ones. */
 export function keepTokens(
   member: Parts<'host' | 'config' | 'storage' | 'tokens' | 'auth' | 'membership' | 'node'>,
-  connector: () => PeerConnector,
+  { connector, trusts }: TokenPeers,
   logger: Logger,
 ): KeptTokens | undefined {
   const { host, config, storage, tokens, auth, membership, node } = member;
@@ -33,7 +39,8 @@ export function keepTokens(
   const sharing = new TokenSharing({
     ...shared,
     appliedIndex: () => node.appliedIndex,
-    peerIds: () => membership.members().flatMap(({ id }) => (id === localId ? [] : [id])),
+    peerIds: () =>
+      membership.members().flatMap(({ id }) => (id === localId || !trusts(id) ? [] : [id])),
     ask: (id, usedWithinMs) =>
       fetchTokens(connector(), membership.member(id)?.peerUrls ?? [], { clusterId, usedWithinMs }),
   });

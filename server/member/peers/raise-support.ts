@@ -9,7 +9,7 @@ import { type Entry, EntryType, type Message, MessageType } from '../../raft/typ
 import type { RaiseVerdict } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-type Member = Parts<'host' | 'membership' | 'raft'>;
+type Member = Parts<'host' | 'config' | 'membership' | 'raft'>;
 
 export class RaiseSupport {
   readonly #member: Member;
@@ -22,7 +22,9 @@ export class RaiseSupport {
   /** A member opens its streams to all others when it starts. */
   onRequest(headers: IncomingHttpHeaders): void {
     const id = senderOf(headers, this.#member.membership.clusterId);
-    if (id !== undefined) this.#supports.set(id, hasFeature(headers, 'raise'));
+    // Release 0.8.0 would apply the entry without its auth revision.
+    const feature = this.#member.config.authToken.kind === 'jwt' ? 'auth-raise' : 'raise';
+    if (id !== undefined) this.#supports.set(id, hasFeature(headers, feature));
   }
 
   verdict(): RaiseVerdict {

@@ -59,5 +59,5 @@ it('refuses an archive of several clusters', async () => {
     segmentName({ ...WRITER, clusterId: 2n }, chainName(0), 1, last),
     new Uint8Array(),
   );
-  await expect(readArchive(bucket)).rejects.toThrow(/several clusters.*1 or 0*2/);
+  await expect(readArchive(bucket)).rejects.toThrow(/several clusters.*1 \(.*\), 0*2 \(/);
 });

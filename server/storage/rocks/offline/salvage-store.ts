@@ -36,6 +36,8 @@ export interface SalvagedStore {
   /** Some of the blanked blocks or dropped tables were of the small buckets, or of revisions. */
   readonly lacksMeta: boolean;
   readonly lacksRevisions: boolean;
+  /** An older table may show records of the small buckets that a lost one had changed or deleted. */
+  readonly hasOutdatedMeta: boolean;
   /** The newest revision in a damaged table; 0 without one. */
   readonly damagedRevisionMax: number;
   /** The stored index is that of the newest stored write, so the Raft log can continue from it. */
@@ -113,17 +115,19 @@ function extentOf(
   { blanked, dropped }: Losses,
   { tables, columns }: Manifest,
   hasIndexInLog: boolean | undefined,
-): Pick<SalvagedStore, 'lacksMeta' | 'lacksRevisions' | 'damagedRevisionMax' | 'isIndexReliable'> {
+): Omit<SalvagedStore, 'view' | 'directory' | 'logProblem' | 'close' | keyof Losses> {
   const isMeta = ({ columnId }: ManifestTable): boolean => columns.get(columnId)?.name === 'meta';
   const all = [...tables.values()];
   const harmed = [...dropped, ...all.filter(({ name }) => blanked.some((b) => b.table === name))];
   const revisions = harmed.filter((table) => !isMeta(table));
   // The index is written with every batch, so the log or else the newest table has the last one.
-  const newest = all.filter(isMeta).sort((a, b) => b.lastSequence - a.lastSequence)[0];
+  const metaTables = all.filter(isMeta).sort((a, b) => b.lastSequence - a.lastSequence);
+  const [newest, oldest] = [metaTables[0], metaTables.at(-1)];
   const hasIndexInTable = !harmed.some(({ name }) => name === newest?.name);
   return {
     lacksMeta: harmed.some(isMeta) || blanked.some((block) => block.isMeta),
     lacksRevisions: revisions.length > 0 || blanked.some((block) => !block.isMeta),
+    hasOutdatedMeta: harmed.some((table) => isMeta(table) && table.name !== oldest?.name),
     damagedRevisionMax: Math.max(0, ...revisions.map(({ lastMain }) => lastMain)),
     isIndexReliable: hasIndexInLog !== undefined && (hasIndexInLog || hasIndexInTable),
   };

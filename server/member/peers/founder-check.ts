@@ -1,0 +1,187 @@
+// Keeps the history that a restore has given up out of the restored cluster. The restored members
+// are its founders. This member exchanges no Raft message with a founder that has not served yet,
+// until that founder's view of the cluster shows the same history; see cluster/restored-founders.ts.
+
+import { createHash } from 'node:crypto';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import type { Cancel } from '../../../lib/process/scheduler.ts';
+import { formatId, type Member, maybeParseId } from '../../cluster/member.ts';
+import { hasPublished, type Kinship, kinshipOf } from '../../cluster/restored-founders.ts';
+import { ClusterQuestionError, fetchMembers } from '../../cluster/transport/cluster-queries.ts';
+import type { PeerConnector } from '../../cluster/transport/peer-connector.ts';
+import { type Message, MessageType } from '../../raft/types.ts';
+import {
+  type RestoreRecord,
+  readRestoreRecord,
+  writeRestoreRecord,
+} from '../../storage/disk-records.ts';
+import { isUnstartedRestore } from '../boot/missing-members.ts';
+import { FOUNDING_QUESTION_MS, KEPT_OUT_REPORT_MS } from '../parts/limits.ts';
+import type { PeerPorts } from '../parts/member-edges.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | 'node'>;
+
+const PROBLEMS: Readonly<Record<Exclude<Kinship, 'sibling'>, string>> = {
+  ahead: 'it has served, but not in this cluster as far as this member knows',
+  otherData: 'it was restored from other data, or with another --bump-revision',
+  earlier: 'it has the data from before this restore',
+  otherId: 'it has missed this restore, or was restored from other data or with other flags',
+};
+
+const ADVICE =
+  'restore the same file with the same flags on every machine (docs/restore.md); if a cluster ' +
+  'already serves the right data, run etcdctl member replace on the machines that it lacks';
+
+export class FounderCheck {
+  readonly #member: Restored;
+  readonly #logger: Logger;
+  /** Undefined unless this member was restored. */
+  #record: RestoreRecord | undefined = undefined;
+  #founders: readonly bigint[] = [];
+  /** The founders that have not served, as far as this member knew at the last poll. */
+  #awaited: ReadonlySet<bigint> = new Set();
+  readonly #kinships: Map<bigint, Kinship> = new Map();
+  readonly #pending: Set<bigint> = new Set();
+  readonly #reportedMs: Map<bigint, number> = new Map();
+
+  constructor(member: Restored, logger: Logger) {
+    this.#member = member;
+    this.#logger = logger;
+  }
+
+  get isRestored(): boolean {
+    return this.#record !== undefined;
+  }
+
+  /** Adds the check to the ports, and this member's source to its answers. */
+  guard(ports: PeerPorts): PeerPorts {
+    const raft = { ...ports.raft, admits: (message: Message) => this.#admits(message) };
+    return { ...ports, raft, node: { ...ports.node, source: () => this.#record?.source } };
+  }
+
+  /** Call it before the peer port opens. Returns the function that stops it. */
+  async start(connector: PeerConnector): Promise<Cancel> {
+    const { host, config, membership } = this.#member;
+    const record = await recordOf(this.#member);
+    this.#record = record;
+    this.#founders = record?.founders.flatMap((id) => maybeParseId(id) ?? []) ?? [];
+    const poll = (): void => {
+      const awaited = membership
+        .members()
+        .filter((member) => this.#founders.includes(member.id) && !hasPublished(member));
+      this.#awaited = new Set(awaited.map(({ id }) => id));
+      if (awaited.length === 0) cancel();
+      for (const founder of awaited) void this.#ask(connector, founder);
+    };
+    const cancel = host.scheduler.every(config.heartbeatIntervalMs, poll);
+    poll();
+    return cancel;
+  }
+
+  /** Call it before Raft starts, but after the refusals, which leave the directory as it was. */
+  save(): void {
+    const { files, snapshotIndex, hardState } = this.#member.storage;
+    if (files && this.#record && isUnstartedRestore(snapshotIndex, hardState)) {
+      writeRestoreRecord(files.paths, this.#record);
+    }
+  }
+
+  /** False for a member that may have another history. */
+  trusts(id: bigint): boolean {
+    return !this.#awaited.has(id) || this.#kinships.get(id) === 'sibling';
+  }
+
+  /** The messages that may be sent. */
+  filter(messages: readonly Message[]): readonly Message[] {
+    return this.#awaited.size === 0 ? messages : messages.filter(({ to }) => this.trusts(to));
+  }
+
+  #admits({ from, type }: Message): boolean {
+    if (!this.isRestored) return true;
+    const { membership, node } = this.#member;
+    const isMember = membership.member(from) !== undefined;
+    if (isMember ? this.trusts(from) : this.#mayBeAdded(from)) return true;
+    // Once the restored members have had a quorum, the given-up history has none, unless this is the
+    // only one. The first node of a cluster that grew, as under kubeadm, gets that cluster's IDs.
+    const mayLead = isMember
+      ? this.#kinships.get(from) === 'ahead'
+      : node.term > 1 && this.#founders.length > 1;
+    if (!mayLead || (type !== MessageType.app && type !== MessageType.heartbeat)) return false;
+    this.#kinships.set(from, 'sibling');
+    return true;
+  }
+
+  /** Until the restored cluster grows, an unknown sender was added in the given-up history. */
+  #mayBeAdded(id: bigint): boolean {
+    if (this.#kinships.get(id) === 'sibling') return true;
+    return this.#member.membership.members().some((member) => !this.#founders.includes(member.id));
+  }
+
+  async #ask(connector: PeerConnector, founder: Member): Promise<void> {
+    const { membership, node } = this.#member;
+    const { id, peerUrls } = founder;
+    if (id === membership.localId || this.trusts(id) || this.#pending.has(id)) return;
+    this.#pending.add(id);
+    try {
+      const asker = { connector, logger: SILENT_LOGGER };
+      const peer = { ...(await fetchMembers(asker, peerUrls, FOUNDING_QUESTION_MS)), id };
+      if (this.trusts(id)) return;
+      const own = {
+        id: membership.localId,
+        clusterId: membership.clusterId,
+        source: this.#record?.source,
+      };
+      const kinship = kinshipOf({ ...own, hasVoted: node.term > 1 }, peer);
+      if (kinship === 'sibling') {
+        // It vouches for those who have served with it, among them members that were added since.
+        for (const one of peer.members.filter(hasPublished)) this.#kinships.set(one.id, kinship);
+      } else if (kinship === this.#kinships.get(id)) {
+        // The second time, because a sibling is ahead for a moment when it has just published.
+        this.#report(founder, PROBLEMS[kinship]);
+      }
+      this.#kinships.set(id, kinship);
+    } catch (error) {
+      if (!(error instanceof ClusterQuestionError)) throw error;
+    } finally {
+      this.#pending.delete(id);
+    }
+  }
+
+  #report({ id, peerUrls }: Member, problem: string): void {
+    const nowMs = this.#member.host.clock.monotonicMs();
+    if (nowMs - (this.#reportedMs.get(id) ?? -Infinity) < KEPT_OUT_REPORT_MS) return;
+    this.#reportedMs.set(id, nowMs);
+    this.#logger.error('keeping a member out of the restored cluster', {
+      'remote-member-id': formatId(id),
+      'remote-peer-urls': peerUrls,
+      error: problem,
+      hint: ADVICE,
+    });
+  }
+}
+
+/** The member makes the record at its first start, since any tool may have restored it. */
+async function recordOf(member: Restored): Promise<RestoreRecord | undefined> {
+  const { files, snapshotIndex, hardState } = member.storage;
+  if (files === undefined) return undefined;
+  if (!isUnstartedRestore(snapshotIndex, hardState)) return readRestoreRecord(files.paths);
+  const founders = member.membership.members().map(({ id }) => formatId(id));
+  return { source: founders.length > 1 ? await fingerprintOf(member) : '', founders };
+}
+
+/** Covers the keys, the leases and the users, and is the same for the restores of both tools. */
+async function fingerprintOf({ store, node }: Restored): Promise<string> {
+  const keys = await new Promise<string>((resolve, reject) => {
+    node.background.hashKv(0, (result) => {
+      if (isEtcdError(result)) reject(result);
+      else resolve(`${result.revision} ${result.hash}`);
+    });
+  });
+  const hash = createHash('sha256').update(keys);
+  for (const bucket of ['lease', 'auth', 'authUsers', 'authRoles'] as const) {
+    for (const [key, value] of store.backend.entries(bucket)) hash.update(key).update(value);
+  }
+  return hash.digest('hex');
+}
