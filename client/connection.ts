@@ -15,6 +15,7 @@ import { clearTimeout, setTimeout } from '../lib/process/real-timers.ts';
 import { systemContext } from '../lib/process/system-cas.ts';
 import { readPemFile } from '../lib/process/text-file.ts';
 import { dialOptions } from '../lib/process/tls-options.ts';
+import { checkCallerBlocks } from '../lib/process/tls-problems.ts';
 import { whenAborted } from './abort-listeners.ts';
 import { checkOptions } from './arguments.ts';
 import { Channel, cancelCall } from './channel.ts';
@@ -412,6 +413,7 @@ function secureCredentials(tls: TlsOptions = {}): ChannelCredentials {
   if ((tls.key === undefined) !== (tls.cert === undefined)) {
     throw new Error('a client certificate needs both tls.cert and tls.key');
   }
+  checkCallerBlocks(tls, (part) => `tls.${part}`);
   const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: rootsFile, GRPC_SSL_CIPHER_SUITES: ciphers } =
     process.env;
   const roots = tls.ca === undefined && rootsFile ? readPemFile(rootsFile) : undefined;

@@ -1,5 +1,6 @@
 // The client's TLS options, and reading them from files.
 import { readPemFile } from '../lib/process/text-file.ts';
+import { checkCallerBlocks } from '../lib/process/tls-problems.ts';
 import { checkOptions, kind } from './arguments.ts';
 
 /**
@@ -36,7 +37,7 @@ export interface TlsFiles {
 }
 
 /**
- * Reads PEM files. Errors of the file system pass through.
+ * Reads PEM files. Errors of the file system pass through. Throws for a block that would be ignored.
  * @example
  * ```ts
  * new EtcdClient({ endpoints, tls: readTlsFiles({ ca: 'ca.crt' }) });
@@ -44,9 +45,11 @@ export interface TlsFiles {
  */
 export function readTlsFiles(files: TlsFiles): TlsOptions {
   checkOptions(files, { ca: PATH, cert: PATH, key: PATH }, 'files');
-  return {
+  const read = {
     ...(files.ca === undefined ? {} : { ca: readPemFile(files.ca) }),
     ...(files.cert === undefined ? {} : { cert: readPemFile(files.cert) }),
     ...(files.key === undefined ? {} : { key: readPemFile(files.key) }),
   };
+  checkCallerBlocks(read, (part) => String(files[part]));
+  return read;
 }

@@ -74,7 +74,8 @@ export function systemContext(options: SecureContextOptions): SecureContext {
   if (known !== undefined) return known;
   const context = tls.createSecureContext({
     ...options,
-    ca: [defaultAuthorities(), ca].flat(),
+    // One by one, because OpenSSL stops reading a bundle at a damaged certificate.
+    ca: [...defaultAuthorities(), ...[ca].flat().flatMap((pem) => splitBundle(String(pem)))],
     allowPartialTrustChain: true,
   });
   if (contexts.size >= TLS_CONTEXTS_MAX) contexts.clear();

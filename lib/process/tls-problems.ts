@@ -1,7 +1,9 @@
 // Explains why certificate files cannot be used. OpenSSL accepts a CA file without any certificate
 // and then refuses every connection, and its errors about keys name neither a file nor the cause.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { messageOf } from '../base/message-of.ts';
 import { isCaOnlyForOpenSsl } from './certificate-checks.ts';
+import { checkOnePrivateKey, type PemBlock, pemBlocks } from './pem-blocks.ts';
 import { splitBundle } from './pem-bundle.ts';
 
 export interface PemFile {
@@ -9,13 +11,43 @@ export interface PemFile {
   readonly bytes: Buffer;
 }
 
+type Part = 'ca' | 'cert' | 'key';
+
 const DER_SEQUENCE = 0x30;
 /** The identifier of that extension, 2.5.29.35, in DER. */
 const AUTHORITY_KEY_ID = Buffer.from('0603551d23', 'hex');
 
-/** Throws for a CA file that has no certificate, or a damaged one. */
-export function checkAuthorities(file: PemFile): void {
+/** A CA's key is often kept in the file of its certificate. */
+const LABELS_OF_CA_FILES = /(?:^(?:TRUSTED |X509 )?CERTIFICATE|PRIVATE KEY|PARAMETERS)$/;
+
+/**
+ * Throws for a CA file that has no certificate, or a block that would not count. Revocation lists
+ * count if `listPath` is the same file.
+ */
+export function checkAuthorities(file: PemFile, listPath: string = ''): void {
   certificatesIn(file);
+  for (const [index, { label }] of blocksIn(file).entries()) {
+    const isList = label === 'X509 CRL';
+    if (LABELS_OF_CA_FILES.test(label) || (isList && file.path === listPath)) continue;
+    const problem = isList
+      ? 'a revocation list, which has no effect in a CA file: move it to a file of its own'
+      : `${label}, not CERTIFICATE: convert or remove it`;
+    throw new Error(`${file.path}: PEM block number ${index + 1} is ${problem}`);
+  }
+}
+
+/** Throws for a block that would not count. What is no PEM at all is left to node:tls. */
+export function checkCallerBlocks(
+  pems: { readonly [part in Part]?: string | Uint8Array | undefined },
+  nameOf: (part: Part) => string,
+): void {
+  for (const part of ['ca', 'cert', 'key'] as const) {
+    const file = { path: nameOf(part), bytes: Buffer.from(pems[part] ?? '') };
+    if (blocksIn(file).length === 0) continue;
+    if (part === 'ca') checkAuthorities(file);
+    else if (part === 'cert') chainIn(file);
+    else checkKeyFile(file);
+  }
 }
 
 /** Names the certificates of a CA file that are left out. */
@@ -29,7 +61,8 @@ export function ignoredAuthorities(file: PemFile): readonly string[] {
 
 /** Throws unless the first certificate of `chain` belongs to `key`. */
 export function checkKeyPair(chain: PemFile, key: PemFile): void {
-  const certificates = certificatesIn(chain);
+  const certificates = chainIn(chain);
+  checkKeyFile(key);
   if (/^-----BEGIN ENCRYPTED|^Proc-Type: 4,ENCRYPTED/m.test(key.bytes.toString())) {
     throw new Error(
       `${key.path}: the private key is encrypted; decrypt it with openssl pkey -in FILE -out NEW`,
@@ -47,6 +80,46 @@ export function checkKeyPair(chain: PemFile, key: PemFile): void {
     `${chain.path}: the chain is in the wrong order: the certificate of ${key.path} is number ` +
       `${place + 1} and must come first, followed by its issuers`,
   );
+}
+
+/** Throws for a certificate that would not be sent, or a renewal that was appended to the old one. */
+function chainIn(file: PemFile): readonly X509Certificate[] {
+  const chain = certificatesIn(file);
+  blocksIn(file);
+  // Unlike a CA file, a chain goes to OpenSSL as it is.
+  if (/[^\n\ufeff]-----BEGIN CERTIFICATE-----/.test(file.bytes.toString())) {
+    throw new Error(`${file.path}: a certificate does not begin its line`);
+  }
+  const renewal = chain.findIndex((each) => isRenewalOf(chain[0] as X509Certificate, each));
+  if (renewal < 0) return chain;
+  throw new Error(
+    `${file.path}: certificate number ${renewal + 1} renews the first, and would not be used: remove the old one`,
+  );
+}
+
+function isRenewalOf(leaf: X509Certificate, other: X509Certificate): boolean {
+  return (
+    !other.ca &&
+    other.subject === leaf.subject &&
+    other.validToDate > leaf.validToDate &&
+    !leaf.verify(other.publicKey)
+  );
+}
+
+function checkKeyFile(file: PemFile): void {
+  named(file, () => checkOnePrivateKey(pemBlocks(file.bytes.toString())));
+}
+
+function blocksIn(file: PemFile): readonly PemBlock[] {
+  return named(file, () => pemBlocks(file.bytes.toString()));
+}
+
+function named<T>({ path }: PemFile, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw new Error(`${path}: ${messageOf(cause)}`, { cause });
+  }
 }
 
 /** Throws unless there is at least one. */

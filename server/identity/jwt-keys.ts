@@ -7,6 +7,7 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { readNamedFile } from '../../lib/process/files.ts';
+import { checkOnePrivateKey, pemBlocks } from '../../lib/process/pem-blocks.ts';
 import { decodeText } from '../../lib/process/text-file.ts';
 import type { JwtKey } from './jwt.ts';
 import { fitsAlgorithm, type JwtAlgorithm } from './jwt-algorithm.ts';
@@ -123,15 +124,25 @@ function bounded(verifying: readonly JwtKey[], signing: JwtKey | undefined): Key
 const NOT_PEM = 'invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key';
 
 function privateKeyOf(text: string, algorithm: JwtAlgorithm): KeyObject {
+  explained(() => checkOnePrivateKey(pemBlocks(text)));
   return keyOf(text, algorithm, 'private', createPrivateKey);
 }
 
 function publicKeysOf(text: string, algorithm: JwtAlgorithm): readonly JwtKey[] {
-  const blocks = text.match(/-----BEGIN ([^-]+)-----[^-]*-----END \1-----/g) ?? [text];
-  return blocks.map((block) => ({
-    key: keyOf(block, algorithm, 'public', createPublicKey),
+  const blocks = explained(() => pemBlocks(text));
+  return (blocks.length === 0 ? [{ text }] : blocks).map((block) => ({
+    key: keyOf(block.text, algorithm, 'public', createPublicKey),
     keyId: undefined,
   }));
+}
+
+/** Keeps the reason, which other errors lose to etcd's "invalid auth options". */
+function explained<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw new TokenOptionsError(`auth: ${messageOf(cause)}`, { cause });
+  }
 }
 
 /** etcd: golang-jwt's texts, rsa_utils.go, ecdsa_utils.go and ed25519_utils.go. */

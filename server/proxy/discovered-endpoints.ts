@@ -3,9 +3,9 @@
 // client/pkg/transport/tls.go.
 
 import { connect } from 'node:tls';
+import { readTlsFiles } from '../../client/tls.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { readPemFile } from '../../lib/process/text-file.ts';
 import { dialOptions } from '../../lib/process/tls-options.ts';
 import type { FlagValues } from '../config/flag-values.ts';
 import { type ClientEndpoint, findClientEndpoints } from '../discovery/client-endpoints.ts';
@@ -33,7 +33,7 @@ export async function discoverEndpoints(
   logger.info('discovered cluster from SRV', { 'srv-server': domain, endpoints });
   if (values.isOn('insecure-discovery')) return found;
   logger.info('validating discovered SRV endpoints', { 'srv-server': domain, endpoints });
-  const ca = caFile === '' ? undefined : readPemFile(caFile);
+  const ca = caFile === '' ? undefined : readTlsFiles({ ca: caFile }).ca;
   const problems = await Promise.all(found.map((endpoint) => problemOf(endpoint, domain, ca)));
   const valid = found.filter((_, index) => problems[index] === undefined);
   const fields = { 'srv-server': domain, endpoints: valid.map(({ url }) => url) };
@@ -50,7 +50,7 @@ export async function discoverEndpoints(
 async function problemOf(
   { url, record }: ClientEndpoint,
   domain: string,
-  ca: Uint8Array | undefined,
+  ca: string | Uint8Array | undefined,
 ): Promise<string | undefined> {
   if (!url.startsWith('https://')) return `"${url}" is insecure`;
   const { host, port } = record;

@@ -181,3 +181,29 @@ const encode = (value: object): Buffer => Buffer.from(AsnConvert.serialize(value
 const spki = (key: KeyObject): Buffer => key.export({ type: 'spki', format: 'der' });
 const keyId = (key: KeyObject): Buffer => createHash('sha1').update(spki(key)).digest();
 const bytesOf = (buffer: Buffer): ArrayBuffer => new Uint8Array(buffer).buffer;
+
+/** A revocation list of `signer` in DER, with serials in hex. */
+export function makeList(signer: Made, serials: readonly string[]): Buffer {
+  const signature = new X509.AlgorithmIdentifier({ algorithm: SIGNATURES['ec sha256'] ?? '' });
+  const revocationDate = new X509.Time(new Date());
+  const revokedCertificates = serials.map((serial) => {
+    const userCertificate = bytesOf(Buffer.from(serial, 'hex'));
+    return new X509.RevokedCertificate({ userCertificate, revocationDate });
+  });
+  const tbsCertList = new X509.TBSCertList({
+    version: X509.Version.v2,
+    signature,
+    issuer: nameOf(signer.name),
+    thisUpdate: revocationDate,
+    ...(serials.length > 0 && { revokedCertificates }),
+  });
+  const signed = bytesOf(sign('sha256', encode(tbsCertList), signer.keys.privateKey));
+  return encode(
+    new X509.CertificateList({ tbsCertList, signatureAlgorithm: signature, signature: signed }),
+  );
+}
+
+export function pemOf(label: string, der: Buffer): string {
+  const lines = der.toString('base64').replace(/.{1,64}/g, '$&\n');
+  return `-----BEGIN ${label}-----\n${lines}-----END ${label}-----\n`;
+}

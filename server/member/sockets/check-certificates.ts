@@ -6,6 +6,7 @@ import type { Role } from '../../../lib/process/certificate-checks.ts';
 import { ownerAdvice } from '../../../lib/process/files.ts';
 import { readPemFile } from '../../../lib/process/text-file.ts';
 import {
+  checkAuthorities,
   checkKeyPair,
   commonNameProblem,
   ignoredAuthorities,
@@ -26,7 +27,7 @@ export async function checkCertificates(config: ServerConfig): Promise<readonly 
   return [...new Set([...missingCaFile(config), ...ofClients, ...ofPeers])];
 }
 
-/** A member that refuses all clients would look healthy. A lone one needs no peers. */
+/** A member that refuses all clients would look healthy. A lone one needs no peers yet. */
 function missingCaFile({ clientTls, peerTls }: ServerConfig): readonly string[] {
   const lacksFile = (tls: TlsConfig): boolean => tls.clientCertAuth && tls.trustedCaFile === '';
   const problem = (prefix: string, side: string): string =>
@@ -51,6 +52,7 @@ async function checkSide(
   roles: readonly Role[],
 ): Promise<readonly string[]> {
   const ca = tls.trustedCaFile === '' ? undefined : read(tls.trustedCaFile);
+  if (ca !== undefined) checkAuthorities(ca, tls.crlFile);
   const problems: (string | undefined)[] = ca === undefined ? [] : [...ignoredAuthorities(ca)];
   const served = [tls.certFile, tls.keyFile];
   const pairs = {

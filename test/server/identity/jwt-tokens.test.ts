@@ -201,6 +201,16 @@ describe('keys that change', () => {
     expect(known()).toEqual([false, true]);
   });
 
+  it('are refused if one in the file would be ignored', () => {
+    const opening = (option: string, content: string) => () =>
+      open({ 'sign-method': 'RS256', [option]: fileOf(content) });
+    const [own, other] = [pemOf(RSA.privateKey), pemOf(OTHER_RSA.privateKey)];
+    const cut = pemOf(RSA.publicKey) + pemOf(OTHER_RSA.publicKey).slice(0, 100);
+    expect(opening('priv-key', own + other)).toThrow('auth: the file has 2 private keys');
+    expect(opening('pub-key', cut)).toThrow('auth: PEM block number 2 is cut off');
+    expect(opening('priv-key', own + pemOf(RSA.publicKey))).not.toThrow();
+  });
+
   it('may be a set, whose other keys are passed over', async () => {
     const time = new SteppedTime();
     const jwk = (key: KeyObject, more: object): object => ({
