@@ -10,11 +10,10 @@ import { freeBytesOf } from '../../lib/process/disk-space.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
-import { readPemFile } from '../../lib/process/text-file.ts';
 import { archiveKeyWarnings } from '../../server/archive/key-warnings.ts';
 import type { ServerConfig } from '../../server/config/config.ts';
 import { openTokens } from '../../server/identity/open-tokens.ts';
-import { parseRevokedSerials } from '../../server/listen/crl.ts';
+import { readLists } from '../../server/listen/revocations.ts';
 import { verifiedCluster } from '../../server/member/boot/bootstrap.ts';
 import { refuseMissingMembers } from '../../server/member/boot/missing-members.ts';
 import { hasDatabase } from '../../server/member/boot/prepare-database.ts';
@@ -67,7 +66,7 @@ export async function inspectSettings(config: ServerConfig): Promise<readonly Fi
     }),
     () => checkCertificates(config),
     ...[clientTls, peerTls].map(({ crlFile }) => () => {
-      if (crlFile !== '') parseRevokedSerials(readPemFile(crlFile));
+      if (crlFile !== '') readLists(crlFile);
       return [];
     }),
     () => {

@@ -2,9 +2,9 @@
 // inbound and outbound connections. etcd: client/pkg/transport/listener.go.
 
 import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
-import { chainOf, fitsHost } from '../../lib/process/certificate-checks.ts';
+import { fitsHost } from '../../lib/process/certificate-checks.ts';
 import type { ServerCheck } from '../../lib/process/tls-options.ts';
-import { normalizeSerial } from './crl.ts';
+import type { Revocations } from './revocations.ts';
 
 /** Empty or absent lists allow any name. */
 export interface AllowedNames {
@@ -19,12 +19,10 @@ const NOT_ALLOWED = 'client certificate authentication failed';
 export function certificateProblem(
   certificate: DetailedPeerCertificate,
   names: AllowedNames,
-  revoked: ReadonlySet<string>,
+  revocations: Revocations | undefined,
 ): string | undefined {
-  const serial = findRevokedSerial(certificate, revoked);
-  if (serial !== undefined) {
-    return `transport: certificate serial ${serial.toLowerCase()} revoked`;
-  }
+  const revoked = revocations?.problemOf(certificate);
+  if (revoked !== undefined) return revoked;
   const { allowedCommonNames = [], allowedHostnames = [] } = names;
   const commonName = commonNameOf(certificate);
   if (allowedCommonNames.length > 0 && !allowedCommonNames.includes(commonName)) return NOT_ALLOWED;
@@ -36,13 +34,13 @@ export function certificateProblem(
 export function withRules(
   usual: ServerCheck,
   names: AllowedNames,
-  revoked: ReadonlySet<string>,
+  revocations: Revocations | undefined,
 ): ServerCheck {
   return (host, certificate) => {
     const mismatch = usual(host, certificate);
     if (mismatch !== undefined) return mismatch;
     // node:tls hands over the whole chain; its types know only the first link.
-    const problem = certificateProblem(certificate as DetailedPeerCertificate, names, revoked);
+    const problem = certificateProblem(certificate as DetailedPeerCertificate, names, revocations);
     return problem === undefined ? undefined : new Error(problem);
   };
 }
@@ -52,13 +50,4 @@ export function commonNameOf({ subject }: PeerCertificate): string {
   // Despite the types, multiple names come as an array, and the subject may be missing.
   const names = (subject as { CN?: string | readonly string[] } | undefined)?.CN ?? '';
   return typeof names === 'string' ? names : (names.at(-1) ?? '');
-}
-
-function findRevokedSerial(
-  leaf: DetailedPeerCertificate,
-  revoked: ReadonlySet<string>,
-): string | undefined {
-  if (revoked.size === 0) return undefined;
-  const serials = chainOf(leaf).map(({ serialNumber }) => normalizeSerial(serialNumber));
-  return serials.find((serial) => revoked.has(serial));
 }

@@ -1,13 +1,17 @@
-// Parses a certificate revocation list (RFC 5280 section 5.1). Like etcd
-// (client/pkg/transport/listener_tls.go checkCRL), it reads only serial numbers and ignores
-// signature, dates and issuer. The CRL option of node:tls refuses some lists that etcd accepts.
+// Parses certificate revocation lists (RFC 5280 section 5.1). Like etcd
+// (client/pkg/transport/listener_tls.go checkCRL), it ignores signatures and dates. The CRL option
+// of node:tls refuses some lists that etcd accepts.
 
+import type { PeerCertificate } from 'node:tls';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { type PemBlock, pemBlocks } from '../../lib/process/pem-blocks.ts';
 import { ListenError } from './listen-error.ts';
 
 const TAG_INTEGER = 0x02;
 const TAG_UTC_TIME = 0x17;
 const TAG_GENERALIZED_TIME = 0x18;
 const TAG_SEQUENCE = 0x30;
+const SPACE = 0x20;
 
 interface Element {
   readonly tag: number;
@@ -16,25 +20,63 @@ interface Element {
   readonly end: number;
 }
 
-/** Serials in the list, PEM or DER, as upper-case hex without leading zeros. Throws ListenError. */
-export function parseRevokedSerials(file: Uint8Array): ReadonlySet<string> {
-  const der = derOf(file);
-  const serials = new Set<string>();
-  const list = elementAt(der, 0, der.length);
-  const body = elementAt(der, list.start, list.end);
-  const revoked = findRevoked(der, body);
-  if (revoked === undefined) return serials;
+/** The serials of all lists of a file, by the name of their issuer in DER. */
+export type RevokedSerials = ReadonlyMap<string, ReadonlySet<string>>;
+
+export interface CertificateId {
+  readonly issuer: string;
+  /** Upper-case hex without leading zeros. */
+  readonly serial: string;
+}
+
+/** Reads every list of a file in PEM or DER. Throws ListenError. */
+export function parseLists(file: Uint8Array): RevokedSerials {
+  const revoked = new Map<string, Set<string>>();
+  for (const der of dersOf(Buffer.from(file))) {
+    let at = 0;
+    do {
+      const list = elementAt(der, at, der.length);
+      if (list.tag !== TAG_SEQUENCE) throw malformed();
+      addList(der, list, revoked);
+      at = list.end;
+      // An editor or a shell may have added a line feed.
+      while (at < der.length && (der[at] as number) <= SPACE) at++;
+    } while (at < der.length);
+  }
+  return revoked;
+}
+
+/**
+ * Two CAs may use the same serial, so a CA's own lists decide. etcd: without one, a serial is
+ * revoked whoever lists it.
+ */
+export function isRevoked(revoked: RevokedSerials, { issuer, serial }: CertificateId): boolean {
+  return revoked.get(issuer)?.has(serial) ?? revoked.values().some((list) => list.has(serial));
+}
+
+export function idOf({ raw, serialNumber }: PeerCertificate): CertificateId {
+  const serial = normalizeSerial(serialNumber);
+  try {
+    return { issuer: headOf(raw, elementAt(raw, 0, raw.length)).issuer, serial };
+  } catch {
+    // OpenSSL also accepts BER. All lists apply then.
+    return { issuer: 'unknown', serial };
+  }
+}
+
+function addList(der: Buffer, list: Element, all: Map<string, Set<string>>): void {
+  const { issuer, at: afterIssuer, end } = headOf(der, list);
+  const serials = all.getOrInsert(issuer, new Set());
+  const revoked = findRevoked(der, afterIssuer, end);
+  if (revoked === undefined) return;
   let at = revoked.start;
   while (at < revoked.end) {
     const entry = elementAt(der, at, revoked.end);
     const serial = elementAt(der, entry.start, entry.end);
     if (serial.tag !== TAG_INTEGER) throw malformed();
-    serials.add(
-      normalizeSerial(Buffer.from(der.subarray(serial.start, serial.end)).toString('hex')),
-    );
+    serials.add(normalizeSerial(der.toString('hex', serial.start, serial.end)));
     at = entry.end;
   }
-  return serials;
 }
 
 /** One spelling for serials from a list and from node:crypto. */
@@ -43,19 +85,29 @@ export function normalizeSerial(hex: string): string {
   return bare === '' ? '0' : bare;
 }
 
-// version? signature issuer thisUpdate nextUpdate? revokedCertificates? extensions?
-function findRevoked(der: Uint8Array, body: Element): Element | undefined {
-  let at = body.start;
-  let sequences = 0;
-  while (at < body.end) {
-    const element = elementAt(der, at, body.end);
-    at = element.end;
-    if (element.tag === TAG_SEQUENCE) {
-      sequences++;
-      if (sequences === 3) return element;
-    } else if (sequences === 2 && !isTime(element.tag)) {
-      return undefined;
-    }
+/**
+ * The issuer, and the range of the fields after it. In a list as in a certificate, it is the second
+ * sequence of the signed part.
+ */
+function headOf(
+  der: Buffer,
+  whole: Element,
+): { readonly issuer: string; readonly at: number; readonly end: number } {
+  const { start, end } = elementAt(der, whole.start, whole.end);
+  for (let at = start, sequences = 0; ;) {
+    const field = elementAt(der, at, end);
+    at = field.end;
+    if (field.tag === TAG_SEQUENCE && ++sequences === 2)
+      return { issuer: der.toString('latin1', field.start, at), at, end };
+  }
+}
+
+// thisUpdate nextUpdate? revokedCertificates? extensions?
+function findRevoked(der: Uint8Array, start: number, end: number): Element | undefined {
+  for (let at = start; at < end;) {
+    const field = elementAt(der, at, end);
+    if (!isTime(field.tag)) return field.tag === TAG_SEQUENCE ? field : undefined;
+    at = field.end;
   }
   return undefined;
 }
@@ -81,12 +133,27 @@ function elementAt(der: Uint8Array, at: number, end: number): Element {
   return { tag, start, end: start + length };
 }
 
-function derOf(file: Uint8Array): Uint8Array {
-  const text = Buffer.from(file.buffer, file.byteOffset, file.length).toString('latin1');
-  const pem = /-----BEGIN X509 CRL-----([\s\S]*?)-----END X509 CRL-----/.exec(text);
-  return pem === null ? file : Buffer.from(pem[1] ?? '', 'base64');
+/** The file may also be the CA file, and so have certificates. */
+function dersOf(file: Buffer): readonly Buffer[] {
+  const blocks = blocksOf(file);
+  if (blocks.length === 0) return [file];
+  const lists = blocks.filter(({ label }) => label === 'X509 CRL');
+  if (lists.length === 0) throw malformed();
+  const other = blocks.find(
+    ({ label }) => !/^X509 CRL$|(?:CERTIFICATE|KEY|PARAMETERS)$/.test(label),
+  );
+  if (other !== undefined) throw malformed(`a block is ${other.label}, not X509 CRL`);
+  return lists.map(({ text }) => Buffer.from(text.split('-----')[2] ?? '', 'base64'));
 }
 
-function malformed(): ListenError {
-  return new ListenError('malformed certificate revocation list');
+function blocksOf(file: Buffer): readonly PemBlock[] {
+  try {
+    return pemBlocks(file.toString());
+  } catch (cause) {
+    throw malformed(messageOf(cause));
+  }
+}
+
+function malformed(reason?: string): ListenError {
+  return new ListenError(`malformed certificate revocation list${reason ? `: ${reason}` : ''}`);
 }

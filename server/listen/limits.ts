@@ -62,6 +62,9 @@ export const LINGER_MS: number = 1_000;
  */
 export const TLS_FILES_CHECK_MS: number = 100;
 
+/** How long a revoked certificate keeps its open connections. Each check is one `stat`. */
+export const REVOCATION_CHECK_MS: number = 1_000;
+
 /**
  * The period of the shared timer for deadlines and keepalive while calls wait for it. Otherwise it
  * is SHARED_TICK_MS, and the timer runs only while connections are open.

@@ -2,6 +2,7 @@
 // them on every handshake; this checks modification times first. If a reload fails, as with a
 // half-written pair, the previous files stay in use.
 
+import { constants } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
@@ -11,20 +12,20 @@ import { ownerAdvice } from '../../lib/process/files.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { trusting } from '../../lib/process/tls-options.ts';
 import { checkAuthorities, checkKeyPair } from '../../lib/process/tls-problems.ts';
-import { parseRevokedSerials } from './crl.ts';
 import { TLS_FILES_CHECK_MS } from './limits.ts';
 import { ListenError } from './listen-error.ts';
+import { Revocations } from './revocations.ts';
 import { contextRules } from './tls-config.ts';
 import type { TlsMetrics } from './tls-metrics.ts';
 import type { TlsOptions } from './types.ts';
 
 type Context = Omit<SecureContextOptions, 'ca'> & { readonly ca?: Buffer };
 
-const NOTHING_REVOKED: ReadonlySet<string> = new Set();
-
 export class TlsFiles {
   /** Notified of loaded certificates, if metrics are enabled. */
   readonly metrics: TlsMetrics | undefined;
+  /** Undefined without a revocation list. */
+  readonly revocations: Revocations | undefined;
   readonly #options: TlsOptions;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -32,7 +33,6 @@ export class TlsFiles {
   #stamp: string;
   #checkedMs: number;
   #context: Context;
-  #revoked: ReadonlySet<string>;
 
   /** Throws ListenError when the files do not make a usable pair. */
   constructor(options: TlsOptions, clock: Clock, logger: Logger, metrics?: TlsMetrics) {
@@ -40,17 +40,13 @@ export class TlsFiles {
     this.#clock = clock;
     this.#logger = logger;
     this.metrics = metrics;
-    this.#paths = [
-      options.certFile,
-      options.keyFile,
-      options.trustedCaFile,
-      options.crlFile,
-    ].filter((path) => path !== undefined && path !== '') as string[];
+    const { certFile, keyFile, trustedCaFile = '', crlFile = '' } = options;
+    this.#paths = [certFile, keyFile, trustedCaFile].filter((path) => path !== '');
     this.#checkedMs = clock.monotonicMs();
     try {
       this.#stamp = this.#readStamp();
       this.#context = this.#readContext();
-      this.#revoked = this.#readRevoked();
+      this.revocations = crlFile === '' ? undefined : new Revocations(crlFile, clock, logger);
     } catch (cause) {
       if (cause instanceof ListenError) throw cause;
       const reason = messageOf(cause) + ownerAdvice(cause, 'the TLS files');
@@ -68,11 +64,6 @@ export class TlsFiles {
     return this.#context.ca ?? '';
   }
 
-  /** Serials of revoked certificates, upper-case hex without leading zeros. */
-  get revoked(): ReadonlySet<string> {
-    return this.#revoked;
-  }
-
   /** Called before each handshake and each metrics scrape. */
   refresh(): void {
     const nowMs = this.#clock.monotonicMs();
@@ -81,9 +72,7 @@ export class TlsFiles {
     try {
       const stamp = this.#readStamp();
       if (stamp === this.#stamp) return;
-      const context = this.#readContext();
-      this.#revoked = this.#readRevoked();
-      this.#context = context;
+      this.#context = this.#readContext();
       this.#stamp = stamp;
     } catch (error) {
       const reason = messageOf(error) + ownerAdvice(error, 'the TLS files');
@@ -101,18 +90,20 @@ export class TlsFiles {
   }
 
   #readContext(): Context {
-    const { certFile, keyFile, trustedCaFile = '', clientCertAuth } = this.#options;
+    const { certFile, keyFile, trustedCaFile = '', crlFile = '', clientCertAuth } = this.#options;
     const cert = readPemFile(certFile);
     const ca = trustedCaFile === '' ? undefined : readPemFile(trustedCaFile);
     const key = readPemFile(keyFile);
     checkKeyPair({ path: certFile, bytes: cert }, { path: keyFile, bytes: key });
-    if (ca !== undefined) checkAuthorities({ path: trustedCaFile, bytes: ca });
+    if (ca !== undefined) checkAuthorities({ path: trustedCaFile, bytes: ca }, crlFile);
     // etcd trusts the system's CAs then, which lets in every customer of a public CA.
     const trusted = ca ?? (clientCertAuth ? '' : undefined);
     const context: Context = {
       ...contextRules(this.#options),
       cert,
       key,
+      // A resumed session has lost the intermediate CAs, which a list may revoke.
+      ...(crlFile !== '' && { secureOptions: constants.SSL_OP_NO_TICKET }),
       ...(trusted === undefined ? {} : trusting(trusted)),
     };
     // Throws when the parts do not fit each other.
@@ -120,11 +111,5 @@ export class TlsFiles {
     this.metrics?.load('server', cert);
     this.metrics?.load('authority', ca);
     return context;
-  }
-
-  #readRevoked(): ReadonlySet<string> {
-    const path = this.#options.crlFile;
-    if (path === undefined || path === '') return NOTHING_REVOKED;
-    return parseRevokedSerials(readPemFile(path));
   }
 }

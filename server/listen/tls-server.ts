@@ -67,8 +67,12 @@ export function createTlsServer(options: TlsServerOptions): Server {
     socket.disableRenegotiation();
     const certificate = readCertificate(socket);
     const reason = certificate && refusalOf(options, certificate);
-    if (reason !== undefined) reject(options, socket, reason);
-    else if (options.tls.verifyClientSan === true) checkSan(options, socket, certificate);
+    if (reason !== undefined) {
+      reject(options, socket, reason);
+      return;
+    }
+    if (certificate !== undefined) options.files.revocations?.watch(socket, certificate);
+    if (options.tls.verifyClientSan === true) checkSan(options, socket, certificate);
     else accept(options, socket, certificate);
   });
   return server;
@@ -82,7 +86,7 @@ function refusalOf(
 ): string | undefined {
   const problem = chainProblem(leaf, 'client', files.authorities);
   if (problem !== undefined) return `tls: failed to verify certificate: x509: ${problem}`;
-  return certificateProblem(leaf, tls, files.revoked);
+  return certificateProblem(leaf, tls, files.revocations);
 }
 
 function accept(options: TlsServerOptions, socket: TLSSocket, certificate: Certificate): void {

@@ -52,7 +52,7 @@ export class PeerConnector {
       }),
     };
     this.#plain = new HttpAgent(AGENT_OPTIONS);
-    this.#secure = new SecureAgent(() => this.#tlsOptions());
+    this.#secure = new SecureAgent((options) => this.#connectTls(options));
   }
 
   /**
@@ -89,7 +89,7 @@ export class PeerConnector {
     // SNI allows host names but not addresses (RFC 6066), and a Unix socket has no host name.
     const name = 'host' in address ? address.host : 'localhost';
     const servername = isIP(name) === 0 ? name : '';
-    return tlsConnect({ ...options, servername, ...this.#tlsOptions() }, onReady);
+    return this.#connectTls({ ...options, servername }).once('secureConnect', onReady);
   }
 
   /** The certificate that the next connection would present. Empty if it cannot be read now. */
@@ -101,9 +101,11 @@ export class PeerConnector {
     }
   }
 
-  #tlsOptions(): ConnectionOptions {
+  #connectTls(options: ConnectionOptions): Socket {
+    const { onSecure, ...tls } = this.#tls?.() ?? {};
     // Go's listener advertises only h2, but accepts HTTP/1.1 clients.
-    return { ...this.#tls?.(), ALPNProtocols: ['http/1.1'] };
+    const socket = tlsConnect({ ...options, ...tls, ALPNProtocols: ['http/1.1'] });
+    return socket.once('secureConnect', () => onSecure?.(socket));
   }
 
   /** Closes the pooled connections. */
@@ -118,11 +120,11 @@ export class PeerConnector {
  * checkServerIdentity. It resumes no session, because node:tls would not verify the host name.
  */
 class SecureAgent extends HttpsAgent {
-  readonly #tlsOptions: () => ConnectionOptions;
+  readonly #connect: (options: ConnectionOptions) => Socket;
 
-  constructor(tlsOptions: () => ConnectionOptions) {
+  constructor(connect: (options: ConnectionOptions) => Socket) {
     super(AGENT_OPTIONS);
-    this.#tlsOptions = tlsOptions;
+    this.#connect = connect;
   }
 
   override createConnection(
@@ -130,7 +132,7 @@ class SecureAgent extends HttpsAgent {
     fail?: (error: Error, ...socket: never[]) => void,
   ): Socket | undefined {
     try {
-      return tlsConnect({ ...options, ...this.#tlsOptions() });
+      return this.#connect(options);
     } catch (error) {
       fail?.(error as Error);
       return undefined;

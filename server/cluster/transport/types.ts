@@ -1,7 +1,7 @@
 // The peer transport's options and its interfaces to Raft, the snapshot store and the node. Types
 // only.
 
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { EtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -75,7 +75,10 @@ export interface SnapshotPort {
 }
 
 /** TLS options for https peers. Called for each connection, so renewed certificates take effect. */
-export type PeerTls = () => ConnectionOptions;
+export type PeerTls = () => ConnectionOptions & {
+  /** Called when the handshake is done. It may destroy the socket at any later time. */
+  readonly onSecure?: (socket: TLSSocket) => void;
+};
 
 /**
  * Protocol timeouts and intervals, which tests shorten. etcd: rafthttp/peer.go, probing_status.go.

@@ -44,7 +44,7 @@ export function createPeerNetwork(
   tokens: TokenAnswer | undefined,
 ): PeerNetwork {
   const { nodeId, clusterId } = storage.metadata;
-  const tls = peerClientTls(config);
+  const tls = peerClientTls(config, logging.logger('listen/revocations.ts'));
   const localAddress = findLocalAddress(config, logging.logger('member/sockets/local-address.ts'));
   const { raftReadTimeoutMs: streamSilenceMs } = config;
   const transport = new PeerTransport({

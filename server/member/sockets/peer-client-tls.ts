@@ -1,5 +1,7 @@
 // Chooses the certificates with which this member calls its peers.
 
+import type { TLSSocket } from 'node:tls';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { readPemFile } from '../../../lib/process/text-file.ts';
@@ -7,7 +9,8 @@ import { dialOptions } from '../../../lib/process/tls-options.ts';
 import type { PeerTls } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { withRules } from '../../listen/certificate-rules.ts';
-import { parseRevokedSerials } from '../../listen/crl.ts';
+import { readCertificate } from '../../listen/client-certificate.ts';
+import { Revocations } from '../../listen/revocations.ts';
 import { contextRules } from '../../listen/tls-config.ts';
 import { TlsMetrics } from '../../listen/tls-metrics.ts';
 
@@ -15,14 +18,22 @@ import { TlsMetrics } from '../../listen/tls-metrics.ts';
  * TLS options for dialing peers. The files are read for each connection, to pick up renewed
  * certificates.
  */
-export function peerClientTls(config: ServerConfig): PeerTls {
+export function peerClientTls(config: ServerConfig, logger: Logger = SILENT_LOGGER): PeerTls {
   const { peerTls, tlsMinVersion: minVersion, tlsMaxVersion: maxVersion, cipherSuites } = config;
   const { certFile, keyFile, clientKeyFile, trustedCaFile, crlFile } = peerTls;
   const cert = callingCertificate(config);
   const key = clientKeyFile === '' ? keyFile : clientKeyFile;
   const { srvDomain } = config.discovery;
   const rules = contextRules({ certFile, keyFile, minVersion, maxVersion, cipherSuites });
+  let revocations: Revocations | undefined;
+  // etcd checks the list only for inbound connections. Raft's messages arrive on outbound ones.
+  const onSecure = (socket: TLSSocket): void => {
+    if (revocations === undefined) return;
+    const certificate = readCertificate(socket);
+    if (certificate !== undefined) revocations.watch(socket, certificate);
+  };
   return () => {
+    if (crlFile !== '') revocations ??= new Revocations(crlFile, SYSTEM_CLOCK, logger);
     const settings = {
       ...(cert === '' ? {} : { cert: readPemFile(cert), key: readPemFile(key) }),
       // Self-signed certificates cannot be verified. etcd: TLSInfo.ClientConfig.
@@ -32,8 +43,8 @@ export function peerClientTls(config: ServerConfig): PeerTls {
       ...(trustedCaFile === '' ? { serverName: srvDomain } : { ca: readPemFile(trustedCaFile) }),
     };
     const options = dialOptions(settings, rules);
-    const check = withRules(options.checkServerIdentity, peerTls, readRevoked(crlFile));
-    return { ...options, checkServerIdentity: check };
+    const check = withRules(options.checkServerIdentity, peerTls, revocations);
+    return { ...options, checkServerIdentity: check, onSecure };
   };
 }
 
@@ -54,10 +65,3 @@ export function logPeerCertificate(config: ServerConfig, registry: MetricRegistr
 function callingCertificate({ peerTls }: ServerConfig): string {
   return peerTls.clientCertFile === '' ? peerTls.certFile : peerTls.clientCertFile;
 }
-
-/** etcd checks the CRL only for inbound connections. We also refuse to dial a revoked member. */
-function readRevoked(crlFile: string): ReadonlySet<string> {
-  return crlFile === '' ? NOTHING_REVOKED : parseRevokedSerials(readPemFile(crlFile));
-}
-
-const NOTHING_REVOKED: ReadonlySet<string> = new Set();

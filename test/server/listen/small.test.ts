@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { normalizeSerial, parseRevokedSerials } from '../../../server/listen/crl.ts';
+import { normalizeSerial, parseLists } from '../../../server/listen/crl.ts';
 import { ListenError, listenErrorFrom } from '../../../server/listen/listen-error.ts';
 import { parseListenUrl, printAddress, printListenUrl } from '../../../server/listen/listen-url.ts';
 import { SocketPump } from '../../../server/listen/socket-pump.ts';
@@ -62,8 +62,8 @@ describe('revocation lists', () => {
   const der = Buffer.from(text, 'base64');
 
   test('PEM and DER say the same', () => {
-    expect([...parseRevokedSerials(pem)]).toEqual(['AB2002']);
-    expect([...parseRevokedSerials(der)]).toEqual(['AB2002']);
+    expect([...parseLists(pem).values()]).toEqual([new Set(['AB2002'])]);
+    expect([...parseLists(der).values()]).toEqual([new Set(['AB2002'])]);
     expect(normalizeSerial('00ab2002')).toBe('AB2002');
     expect(normalizeSerial('00')).toBe('0');
   });
@@ -71,7 +71,7 @@ describe('revocation lists', () => {
   test('damaged lists are refused or read, nothing else happens', async () => {
     const attempt = (bytes: Uint8Array): void => {
       try {
-        parseRevokedSerials(bytes);
+        parseLists(bytes);
       } catch (error) {
         expect(error).toBeInstanceOf(ListenError);
       }
@@ -85,7 +85,7 @@ describe('revocation lists', () => {
       }),
     );
     for (let length = 0; length < 20; length++) {
-      expect(() => parseRevokedSerials(der.subarray(0, length))).toThrow(ListenError);
+      expect(() => parseLists(der.subarray(0, length))).toThrow(ListenError);
     }
   });
 });
