@@ -1,7 +1,8 @@
 // Implements `etcdctl user`. etcd: user_command.go.
 
+import { isEtcdError } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
-import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { askSecret } from '../../lib/command-line/terminal.ts';
@@ -138,7 +139,11 @@ async function changePassword(invocation: Invocation): Promise<void> {
   const name = onlyArg(invocation, 'user passwd');
   const password = await readPassword(invocation, name);
   await withSession(invocation, async ({ client, display }) => {
-    const response = await client.auth.userChangePassword(name, password);
+    const response = await client.auth.userChangePassword(name, password).catch((cause) => {
+      if (!isEtcdError(cause) || cause.code !== 'noPasswordUser') throw cause;
+      const text = `user ${name} was added with --no-password and cannot get one: delete the user and add it again`;
+      throw new ExitError(Exit.error, text, { cause });
+    });
     display.show(userPasswordPrinter, { response });
   });
 }

@@ -34,6 +34,8 @@ export interface AccessRules {
 export interface PasswordSource {
   /** Throws authNotEnabled, authFailed or noPasswordUser. */
   passwordOf(name: string): StoredPassword;
+  /** Whether the user was added without a password, and so cannot get one. */
+  hasNoPassword(name: string): boolean;
 }
 
 export interface StoredPassword {

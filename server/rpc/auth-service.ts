@@ -114,12 +114,14 @@ interface AuthRequest {
   readonly field: PayloadFieldNumber;
   readonly raw: Uint8Array;
   readonly encode: Encode;
+  /** The error for a request that was applied without its effect. */
+  readonly failure?: () => EtcdError | undefined;
 }
 
 function propose(
   { proposer, access, header }: AuthenticateDeps,
   call: UnaryCall,
-  { field, raw, encode }: AuthRequest,
+  { field, raw, encode, failure }: AuthRequest,
 ): void {
   try {
     const caller = access.identityOf(call);
@@ -128,8 +130,9 @@ function propose(
     proposer.submit(proposal, {
       caller: call,
       onOutcome: (outcome) => {
-        if (outcome instanceof EtcdError) {
-          failCall(call, outcome);
+        const error = outcome instanceof EtcdError ? outcome : failure?.();
+        if (error !== undefined) {
+          failCall(call, error);
           return;
         }
         // An auth request always produces an AuthResult.
@@ -158,10 +161,16 @@ function addUser(deps: AuthenticateDeps, call: UnaryCall): void {
 function changePassword(deps: AuthenticateDeps, call: UnaryCall): void {
   const request = decodeAuthUserChangePasswordRequest(call.message);
   const { name, password } = request;
+  // etcd drops the password of such a user and reports success. Only the answer may differ, and
+  // only after the apply does this member know the user for certain.
+  const failure = (): EtcdError | undefined =>
+    password + request.hashedPassword !== '' && deps.users.hasNoPassword(name)
+      ? new EtcdError('noPasswordUser')
+      : undefined;
   const change = (hashedPassword: string): void => {
     const raw = encodeAuthUserChangePasswordRequest({ name, password: '', hashedPassword });
     const encode = changed(encodeAuthUserChangePasswordResponse);
-    propose(deps, call, { field: PayloadField.authUserChangePassword, raw, encode });
+    propose(deps, call, { field: PayloadField.authUserChangePassword, raw, encode, failure });
   };
   if (password === '') change(request.hashedPassword);
   else hashThen(deps, call, password, change);

@@ -74,6 +74,19 @@ describe('before authentication is enabled', () => {
     expect(await out(change, { stdin })).toBe('Password updated\n');
   });
 
+  it('a user without a password is not reported to get one', async () => {
+    const stdin = new TextEncoder().encode('certsecret\n');
+    expect(await failure(['user', 'passwd', 'cert', '--interactive=false'], { stdin })).toEqual([
+      1,
+      'Error: user cert was added with --no-password and cannot get one: delete the user and add it again',
+    ]);
+  });
+
+  it('an unknown variable is named without its value', async () => {
+    const { stderr } = await rig.run(['user', 'list'], { env: { ETCDCTL_PASS: 'adasecret' } });
+    expect(JSON.parse(stderr)['environment-variable']).toBe('ETCDCTL_PASS');
+  });
+
   it('roles get permissions', async () => {
     const grant = ['role', 'grant-permission', 'r'];
     expect(await out(['role', 'add', 'r'])).toBe('Role r created\n');
