@@ -79,6 +79,12 @@ describe('check-config', () => {
     ]);
   });
 
+  it.each(['', '# rules:\n', '---\n'])('refuses the empty audit policy %j', async (text) => {
+    writeFileSync(join(utl.directory, 'audit.yaml'), text);
+    const { stdout } = await check(['--audit-log-path=-', '--audit-policy-file=audit.yaml']);
+    expect(stdout).toMatch(/^refused: invalid audit policy .*audit.yaml: it is empty/m);
+  });
+
   it('takes a name for a path only if the data directory is named after it', async () => {
     expect((await check(['--name=$(POD_NAME)'])).stdout).not.toContain('warning: ');
     const { status, stdout } = await utl.run(['check-config', '--', '--name=$(POD_NAME)']);

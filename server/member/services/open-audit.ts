@@ -43,15 +43,20 @@ export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: num
   }
 }
 
-/** Refuses a text of which YAML would discard a part. Throws StartError. */
+/** Refuses an empty text, and one of which YAML would discard a part. Throws StartError. */
 export function readAuditPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
   const source = policyFile === '' ? '--audit-policy' : `audit policy ${policyFile}`;
   try {
     const text = policyFile === '' ? policy : readPolicyFile(policyFile);
     const document = parseYaml(text);
     const [loss] = findLosses(text);
-    if (loss === undefined) return new AuditPolicy(document);
-    throw new Error(`${loss.problem}, so this would be lost: ${shorten(loss.lost)}`);
+    if (loss !== undefined) {
+      throw new Error(`${loss.problem}, so this would be lost: ${shorten(loss.lost)}`);
+    }
+    if (policy + policyFile !== '' && (document === undefined || document === null)) {
+      throw new Error('it is empty; leave the setting out for the default policy');
+    }
+    return new AuditPolicy(document);
   } catch (cause) {
     throw new StartError(`invalid ${source}: ${messageOf(cause)}`, { cause });
   }
