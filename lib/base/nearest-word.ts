@@ -2,7 +2,6 @@
 // files.
 
 import { EDITS_MAX, WORD_LENGTH_MAX } from './limits.ts';
-import { shownValue } from './safe-text.ts';
 
 /**
  * The names closest to `word`, in their original order: fewest letters added, dropped, changed or
@@ -43,17 +42,16 @@ function hintOf(meant: readonly string[]): string {
   return meant.length === 0 ? '' : `\nDid you mean ${meant.join(' or ')}?`;
 }
 
-/** Fields of the log line about an unknown environment variable, with the one that was meant. */
-export function variableFields(
-  variable: string,
-  value: string,
-  known: Iterable<string>,
-): Record<string, string> {
+/**
+ * Fields of the log line about an unknown environment variable, with the one that was meant. etcd
+ * adds the value, which may be a password under any name.
+ */
+export function variableFields(variable: string, known: Iterable<string>): Record<string, string> {
   // Their common prefix would make all of them look alike.
   const prefix = variable.slice(0, variable.indexOf('_') + 1);
   const names = Array.from(known, (name) => name.slice(prefix.length));
   const [meant] = nearestWords(variable.slice(prefix.length), names);
-  const fields = { 'environment-variable': `${variable}=${shownValue(variable, value)}` };
+  const fields = { 'environment-variable': variable };
   return meant === undefined ? fields : { ...fields, 'did-you-mean': prefix + meant };
 }
 

@@ -29,7 +29,7 @@ export function setFromEnvironment(
     const name = byVariable.get(variable);
     if (name === undefined) {
       if (known.includes(variable)) continue;
-      const fields = variableFields(variable, value, byVariable.keys());
+      const fields = variableFields(variable, byVariable.keys());
       logLine('warn', 'unrecognized environment variable', fields);
     } else if (flags.changed(name)) {
       logLine(

@@ -104,7 +104,8 @@ function topLevel(text: string): [string, unknown][] {
   try {
     content = parseYaml(text);
   } catch (cause) {
-    const reason = messageOf(cause);
+    // The other lines quote the file, which may have a password.
+    const [reason] = messageOf(cause).split('\n');
     throw new ConfigError(`error converting YAML to JSON: ${reason}`, { cause });
   }
   if (content === null || content === undefined) return [];

@@ -38,7 +38,8 @@ export function buildSecurity(
   // The certificates may be meant for the metrics or the console of a member with local clients.
   const isForOthers = usesClientTls(urls) && clientUrls.every(isLocal);
   checkCertificateRules('client', clientTls, isForOthers || clientUrls.some(isSecure));
-  checkCertificateRules('peer', peerTls, urls.listenPeerUrls.some(isSecure));
+  if (!usesClientTls(urls)) refuseUnusedCa('client', clientTls, clientUrls);
+  checkPeerRules(urls, peerTls);
   refusePlainBypass('--client-cert-auth', clientTls, clientUrls);
   refusePlainBypass('--peer-client-cert-auth', peerTls, urls.listenPeerUrls);
   return {
@@ -184,6 +185,52 @@ function checkPeerUrls(urls: readonly EndpointUrl[], tls: TlsConfig, notes: LogN
       notes.push(warnNote(message, fields));
     }
   }
+}
+
+function checkPeerRules(urls: ConfigUrls, tls: TlsConfig): void {
+  const { listenPeerUrls, initialCluster, initialClusterText } = urls;
+  const hasHttps = listenPeerUrls.some(isSecure);
+  // No other machine reaches such a port. A lone member has one by default.
+  if (!hasHttps && listenPeerUrls.every(isLocal)) return;
+  checkCertificateRules('peer', tls, hasHttps);
+  // The CA also verifies the members that this one calls.
+  const callsHttps = /(?:https|unixs):/.test(initialClusterText) || initialCluster.length === 0;
+  if (!hasHttps && !callsHttps) refuseUnusedCa('peer', tls, listenPeerUrls);
+  if (initialCluster.length !== 1 && listenPeerUrls.every(isSecure)) refuseLockout(tls);
+}
+
+/** A CA file asks for certificates, even without --client-cert-auth. For URLs without TLS. */
+function refuseUnusedCa(
+  side: 'client' | 'peer',
+  tls: TlsConfig,
+  urls: readonly EndpointUrl[],
+): void {
+  const open = urls.find((url) => !isLocal(url));
+  if (tls.trustedCaFile === '' || open === undefined) return;
+  throw new ConfigError(
+    `--${side === 'peer' ? 'peer-' : ''}trusted-ca-file does not protect ${open.text}: add an https URL to --listen-${side}-urls, or remove the flag`,
+  );
+}
+
+/**
+ * Refuses settings with which members would refuse each other. etcd: beside --peer-auto-tls it
+ * drops them, and admits anyone.
+ */
+function refuseLockout(tls: TlsConfig): void {
+  if (!wantsClientCertificate(tls)) return;
+  if (tls.auto && tls.certFile + tls.clientCertFile === '') {
+    const flags = [
+      tls.clientCertAuth && '--peer-client-cert-auth',
+      tls.trustedCaFile !== '' && '--peer-trusted-ca-file',
+    ].filter((flag) => flag !== false);
+    throw new ConfigError(
+      `no member would accept the self-signed certificates of --peer-auto-tls: remove ${flags.join(' and ')}, or set --peer-cert-file and --peer-key-file to a certificate of your CA`,
+    );
+  }
+  if (tls.trustedCaFile !== '') return;
+  throw new ConfigError(
+    '--peer-client-cert-auth without a CA file refuses every peer: name their CA in --peer-trusted-ca-file, or remove the flag',
+  );
 }
 
 /** Refuses rules about certificates that no caller is asked for. etcd starts without them. */

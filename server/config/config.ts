@@ -275,6 +275,8 @@ export interface ServerConfig extends BitnamiSettings, ConfigUrls, ConfigSecurit
 export interface BitnamiSettings {
   /** ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE; undefined if neither is set. */
   readonly rootPassword?: RootPassword | undefined;
+  /** Without them, the name of a variable such as ETCD_ROOT_PASS that is set. */
+  readonly misnamedPassword?: string;
   /** ETCD_START_FROM_SNAPSHOT: the member must not found an empty cluster. */
   readonly expectsSnapshot?: boolean;
 }

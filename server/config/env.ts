@@ -29,6 +29,8 @@ const CONFLICT =
 
 const ROOT_PASSWORD_VARIABLES = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'];
 const BITNAMI_VARIABLES = [...ROOT_PASSWORD_VARIABLES, 'ETCD_START_FROM_SNAPSHOT'];
+/** Scripts that enable authentication themselves use these names too. */
+const LIKE_ROOT_PASSWORD = /^ETCD_(?:AUTH_|INITIAL_)?ROOT_?(?:PASS|PW|SECRET)/;
 
 /** Throws ConfigError. */
 export function readBitnamiSettings(environment: Environment): BitnamiSettings {
@@ -36,9 +38,14 @@ export function readBitnamiSettings(environment: Environment): BitnamiSettings {
   const expectsSnapshot = isYes('ETCD_START_FROM_SNAPSHOT');
   const [text = '', file = ''] = ROOT_PASSWORD_VARIABLES.map((name) => environment[name]);
   if (text !== '' || file !== '') return { rootPassword: { text, file }, expectsSnapshot };
+  // As in that image, a missing password is accepted from those who say that they want none.
+  if (isYes('ALLOW_NONE_AUTHENTICATION')) return { expectsSnapshot };
   const empty = ROOT_PASSWORD_VARIABLES.find((name) => environment[name] === '');
-  // As in that image, an empty password is accepted only from those who say that they want none.
-  if (empty === undefined || isYes('ALLOW_NONE_AUTHENTICATION')) return { expectsSnapshot };
+  if (empty === undefined) {
+    const isLike = (name: string): boolean => LIKE_ROOT_PASSWORD.test(name) && !!environment[name];
+    const misnamedPassword = Object.keys(environment).find(isLike);
+    return { expectsSnapshot, ...(misnamedPassword && { misnamedPassword }) };
+  }
   throw new ConfigError(`${empty} is empty; leave it out for a cluster without authentication`);
 }
 
@@ -113,7 +120,7 @@ function noteOthers(
       return new ConfigError(CONFLICT);
     }
     if (value === undefined || value === '') continue;
-    const fields = variableFields(key, value, [...FLAGS.keys()].map(environmentName));
+    const fields = variableFields(key, [...FLAGS.keys()].map(environmentName));
     notes.push(warnNote('unrecognized environment variable', fields));
   }
   return undefined;

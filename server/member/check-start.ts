@@ -23,6 +23,7 @@ export async function checkBitnamiSettings(
   config: ServerConfig,
   bitnamiDir: string = BITNAMI_DATA_DIR,
 ): Promise<Openness | undefined> {
+  await refuseMisnamedPassword(config);
   const { rootPassword, expectsSnapshot = false, dataDir, name } = config;
   const missesData = dataDir === `${name}.etcd` && existsSync(`${bitnamiDir}/member`);
   if (rootPassword === undefined && !expectsSnapshot && !missesData) return undefined;
@@ -42,6 +43,22 @@ export async function checkBitnamiSettings(
   }
   if (rootPassword !== undefined && !isPipe(rootPassword)) readRootPassword(config, rootPassword);
   return undefined;
+}
+
+/** Where authentication is on, the variable belongs to the script that enabled it. */
+async function refuseMisnamedPassword(config: ServerConfig): Promise<void> {
+  const name = config.misnamedPassword;
+  if (name === undefined) return;
+  if (await isFounding(config).catch(() => false)) {
+    throw new StartError(
+      `${name} is not a setting, so the new cluster would be open to anyone: set ETCD_ROOT_PASSWORD, or remove it`,
+    );
+  }
+  const openness = await readOpenness(config).catch(() => undefined);
+  if (openness !== 'open' && openness !== 'maybe-open') return;
+  throw new StartError(
+    `${name} is not a setting, and authentication is off: start without the variable, and to close the cluster run "etcdctl user add root" and "etcdctl auth enable"`,
+  );
 }
 
 /** Throws StartError. */

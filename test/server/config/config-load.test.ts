@@ -354,7 +354,7 @@ describe('environment', () => {
     expect(notes).toContainEqual({
       level: 'warn',
       message: 'unrecognized environment variable',
-      fields: { 'environment-variable': 'ETCD_PORT=tcp://1:2' },
+      fields: { 'environment-variable': 'ETCD_PORT' },
     });
     expect(notes[0]?.message).toBe('cannot set special environment variable');
   });
@@ -367,7 +367,7 @@ describe('environment', () => {
     expect(load([], { environment: { ETCD_DATADIR: 'x' } }).notes).toContainEqual({
       level: 'warn',
       message: 'unrecognized environment variable',
-      fields: { 'environment-variable': 'ETCD_DATADIR=x', 'did-you-mean': 'ETCD_DATA_DIR' },
+      fields: { 'environment-variable': 'ETCD_DATADIR', 'did-you-mean': 'ETCD_DATA_DIR' },
     });
     expect(errorOf(load(['gatewy']))).toBe('"gatewy" is not a valid flag\nDid you mean "gateway"?');
   });
@@ -580,5 +580,6 @@ tls-max-version: 'TLS1.3'
 
   it('rejects invalid YAML', () => {
     expect(errorOf(file('a: ['))).toContain('error converting YAML to JSON');
+    expect(errorOf(file('pw: made-up\n  a: b'))).toMatch(/^error converting [^\n]*\(2:4\)$/);
   });
 });

@@ -10,6 +10,11 @@ const AUTH = '  client-cert-auth: true\n  trusted-ca-file: ca\n';
 const PEER = `listen-peer-urls: https://0.0.0.0:2380\npeer-transport-security:\n  cert-file: c\n  key-file: k\n`;
 const ARCHIVE = 'archive-url: file:///a\n';
 const CERTS = '--cert-file=c --key-file=k --advertise-client-urls=https://a:2379';
+const OPEN = '--listen-client-urls=http://0.0.0.0:1';
+const PEER_CERTS = '--peer-cert-file=c --peer-key-file=k';
+const OPEN_PEER = '--listen-peer-urls=http://0.0.0.0:2';
+const LONE = '--listen-peer-urls=https://0.0.0.0:2';
+const PAIR = `${LONE} --initial-cluster=default=https://a:2,b=https://b:2`;
 
 /** Variables and flags as on a command line, and the text of a configuration file. */
 type Row = readonly [line: string, file?: string];
@@ -53,8 +58,24 @@ it.each<[Row, string]>([
   [['ETCD_TLS_MIN_VERSION=TLS1.3', CLIENT], 'set tls-min-version'],
   [['ETCD_CLIENT_CERT_AUHT=true'], 'set ETCD_CLIENT_CERT_AUTH'],
   [[`${CERTS} --client-cert-auth`], 'without an https URL in --listen-client-urls'],
-  [['--peer-client-cert-auth'], 'without an https URL in --listen-peer-urls'],
-  [['--peer-cert-allowed-cn=member'], 'without an https URL in --listen-peer-urls'],
+  [[`${OPEN_PEER} --peer-client-cert-auth`], 'without an https URL in --listen-peer-urls'],
+  [[`${OPEN_PEER} --peer-cert-allowed-cn=member`], 'without an https URL in --listen-peer-urls'],
+  [
+    [`${CERTS} ${OPEN} --trusted-ca-file=ca`],
+    '--trusted-ca-file does not protect http://0.0.0.0:1',
+  ],
+  [[`${CERTS} --listen-client-http-urls=http://0.0.0.0:1 ETCD_TRUSTED_CA_FILE=ca`], 'not protect'],
+  [[`${PEER_CERTS} ${OPEN_PEER} --peer-trusted-ca-file=ca`], '--peer-trusted-ca-file does not'],
+  [
+    [`${PAIR} --peer-auto-tls --peer-client-cert-auth`],
+    'auto-tls: remove --peer-client-cert-auth,',
+  ],
+  [
+    [`${PAIR} --peer-auto-tls --peer-trusted-ca-file=ca`],
+    'auto-tls: remove --peer-trusted-ca-file',
+  ],
+  [[`${LONE} --discovery-srv=a --peer-auto-tls --peer-client-cert-auth`], '--peer-auto-tls'],
+  [[`${PAIR} ${PEER_CERTS} --peer-client-cert-auth`], 'without a CA file refuses every peer'],
   [['', `${CLIENT}client-crl-file: list`], 'without --client-cert-auth'],
   [
     [
@@ -115,6 +136,20 @@ it.each<[Row]>([
   [[`${CERTS} --client-cert-auth --listen-client-urls=https://0.0.0.0:1,http://0.0.0.0:1`]],
   [[`${CERTS} --client-cert-auth --listen-metrics-urls=https://0.0.0.0:2`]],
   [[`${CERTS} --trusted-ca-file=ca --client-cert-auth=false --peer-trusted-ca-file=ca`]],
+  [['--peer-client-cert-auth']],
+  [['--peer-cert-allowed-cn=member --listen-peer-urls=unix://a:1']],
+  [[`${CERTS} ${OPEN} ETCD_TRUSTED_CA_FILE=`]],
+  [[`${CERTS} ${OPEN},https://0.0.0.0:2 --trusted-ca-file=ca`]],
+  [[`${CERTS} ${OPEN} --listen-metrics-urls=https://0.0.0.0:2 --trusted-ca-file=ca`]],
+  [[`${OPEN_PEER} --initial-cluster=default=http://a:2,b=https://b:2 --peer-trusted-ca-file=ca`]],
+  [[`${LONE} --peer-auto-tls --peer-client-cert-auth`]],
+  [[`${PAIR} --peer-auto-tls`]],
+  [[`${PAIR} ${PEER_CERTS} --peer-auto-tls --peer-client-cert-auth --peer-trusted-ca-file=ca`]],
+  [
+    [
+      `${PAIR} --peer-auto-tls --peer-client-cert-file=c --peer-client-key-file=k --peer-trusted-ca-file=ca`,
+    ],
+  ],
   [['', `${CLIENT}  client-cert-auth: true\n  trusted-ca-file:`]],
   [['', 'archive-age-recipient:\naudit-policy-file:']],
   [['', `${ARCHIVE}archive-age-recipient:\narchive-age-recipients-file: /keys`]],

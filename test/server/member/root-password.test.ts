@@ -54,6 +54,25 @@ it('closes a new cluster from its first request, and refuses it after `auth disa
   expect(await put()).toBe('written');
 });
 
+it('refuses a misnamed password only while authentication is off, and never logs it', async () => {
+  const { member, post, put } = await prepare();
+  const env = { ETCD_ROOT_PASS: 'made-up-words' };
+  const { status, stdout } = await etcdutl(['check', '--', `--data-dir=${member.dataDir}`], env);
+  expect([status, stdout]).toEqual([1, expect.stringMatching('refused: ETCD_ROOT_PASS is not')]);
+  expect(stdout).not.toContain('made-up-words');
+  await expect(member.restart(env)).rejects.toThrow('the new cluster would be open');
+  await member.restart({ ...env, ALLOW_NONE_AUTHENTICATION: 'yes' });
+  await put();
+  await expect(member.restart(env)).rejects.toThrow('authentication is off');
+  await member.restart();
+  await post('auth/user/add', { name: 'root', password: 'x' });
+  await post('auth/user/grant', { user: 'root', role: 'root' });
+  await post('auth/enable');
+  await member.restart(env);
+  expect(member.output).toContain('"environment-variable":"ETCD_ROOT_PASS"');
+  expect(member.output).not.toContain('made-up-words');
+});
+
 it('finishes what a killed member began', async () => {
   const { member, post, put } = await prepare();
   await member.restart();
