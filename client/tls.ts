@@ -37,7 +37,8 @@ export interface TlsFiles {
 }
 
 /**
- * Reads PEM files. Errors of the file system pass through. Throws for a block that would be ignored.
+ * Reads PEM files. Errors of the file system pass through.
+ * Throws for a block that would be ignored.
  * @example
  * ```ts
  * new EtcdClient({ endpoints, tls: readTlsFiles({ ca: 'ca.crt' }) });

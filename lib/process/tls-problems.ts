@@ -82,7 +82,7 @@ export function checkKeyPair(chain: PemFile, key: PemFile): void {
   );
 }
 
-/** Throws for a certificate that would not be sent, or a renewal that was appended to the old one. */
+/** Throws for a certificate that would not be sent, or a renewal behind the old one. */
 function chainIn(file: PemFile): readonly X509Certificate[] {
   const chain = certificatesIn(file);
   blocksIn(file);
