@@ -1,7 +1,9 @@
 // Parses PEM data into the certificate facts that the planner needs, or the reason why a
 // certificate is unusable. Users who supply a Secret see that reason in a condition.
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
+import { checkCallerBlocks } from '../../lib/process/tls-problems.ts';
 import type { CertificateFacts } from '../model/secrets.ts';
 import { BUNDLE_CERTIFICATES_MAX } from './limits.ts';
 
@@ -31,6 +33,13 @@ export function inspect({ certificate, key, authorities }: Material): Inspected 
   if (leaf === undefined) return failed('tls.crt has no certificate that can be read');
   if (bundle.length === 0) return failed('ca.crt has no certificate that can be read');
   if (!fits(leaf, key)) return failed('tls.key is not the key of tls.crt');
+  try {
+    const names = { ca: 'ca.crt', cert: 'tls.crt', key: 'tls.key' };
+    checkCallerBlocks({ ca: authorities, cert: certificate, key }, (part) => names[part]);
+  } catch (error) {
+    // Members would not start with these files.
+    return failed(messageOf(error));
+  }
   const signer = findSigner(leaf, chain, bundle);
   if (signer === undefined) return failed('tls.crt is not signed by ca.crt');
   return { certificate: factsOf(leaf, signer), trusted };

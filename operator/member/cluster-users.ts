@@ -39,6 +39,8 @@ const ACCESS: readonly Access[] = ['read', 'write', 'readwrite'];
 const NO_FAILURES: Readonly<Partial<Record<AuthCall['call'], string>>> = {
   userAdd: 'userAlreadyExist',
   userDelete: 'userNotFound',
+  // Seen only while authentication is off. Once it is on, a login shows such a user.
+  userPassword: 'noPasswordUser',
   userRevokeRole: 'roleNotGranted',
   roleAdd: 'roleAlreadyExist',
   roleDelete: 'roleNotFound',
