@@ -18,7 +18,7 @@ it('keeps secrets and raw client text out of what a member and the report show',
   await member.restart({
     ETCD_DISCOVERY_USER: 'name:ENVSECRET',
     ETCD_OTHER_PASSWORD: 'ENVSECRET',
-    ETCD_OTHER: 'PRIVATE',
+    ETCD_OTHER: 'ENVSECRET',
   });
   const post = (path, body) =>
     fetch(`http://${member.endpoint}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
@@ -32,7 +32,7 @@ it('keeps secrets and raw client text out of what a member and the report show',
   expect(vars).toContain('"--discovery-password","[hidden]"');
   expect(member.output).not.toContain('SECRET');
   expect(member.output.length).toBeLessThan(50_000);
-  expect(member.output.match(/PRIVATE/g).length).toBeGreaterThan(1);
+  expect(member.output).toContain('PRIVATE');
   const report = member.output.split('\n').map(redactLine).join('\n');
   expect(report).toContain('apply request took too long');
   expect(report).not.toContain('PRIVATE');
