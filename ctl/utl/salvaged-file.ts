@@ -1,5 +1,5 @@
-// Finishes a salvaged database so that its restore is safe. Clients may have seen revisions that are
-// lost, so it asks for a raised one. If the damage may have hit the users, it comes back closed.
+// Finishes a salvaged database so that its restore is safe. Clients may have seen lost revisions,
+// so it asks for a raised one. If the damage may have hit the users, it comes back closed.
 
 import { equalBytes, utf8Text } from '../../lib/base/bytes.ts';
 import { writeOut } from '../../lib/process/output.ts';

@@ -122,7 +122,7 @@ async function writeMember(
   }
 }
 
-/** With a number for the bump it is etcd's, since etcd's own tool may restore the other machines. */
+/** With a number for the bump it is etcd's ID, since etcd's tool may restore other machines. */
 function clusterIdOf({ plan, bump, lastRevision }: Rewrite): bigint {
   if (typeof bump === 'number' || plan.continued !== undefined) return plan.clusterId;
   // A lone member need not agree with others, so even a second restore of one file differs.

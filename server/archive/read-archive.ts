@@ -31,7 +31,7 @@ export async function readArchive(bucket: Bucket): Promise<ArchiveContents> {
   return { head: head && (await followStray(bucket, head, chains)), chains, damage };
 }
 
-/** Each restore begins a folder, so the newest is usually meant. It may also be another cluster's. */
+/** Each restore begins a folder, so the newest is usually meant, unless it is a trial's. */
 async function severalClustersError(
   bucket: Bucket,
   clusters: readonly string[],

@@ -1,5 +1,5 @@
-// Goal: a backup is current, and a restored cluster takes no log, peer, archive folder or token from
-// the history that it has given up. Method: real members and tools, one situation each;
+// Goal: a backup is current, and a restored cluster takes no log, peer, archive folder or token
+// from the history that it has given up. Method: real members and tools, one situation each;
 // restore-histories.slow.test.ts combines them. A failure means wrong data or a leak.
 import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

@@ -213,7 +213,7 @@ class Story {
     await this.#rig.serve([first, second]);
     await this.#check([first, second]);
     await this.#write(first);
-    // The restored members must also keep it out after they have lost their leader and their memory.
+    // The restored members must also keep it out after a restart, without a leader.
     for (const member of [first, second]) await member.kill();
     await this.#rig.cluster.launch(first);
     await expectReport(first);

@@ -2,6 +2,7 @@
 import { renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { printErrorLine } from '../../lib/process/output.ts';
 import { type ClusterOptions, TestCluster } from './cluster.ts';
 import type { TestMember } from './cluster-member.ts';
 import { debianEtcd } from './releases.ts';
@@ -33,8 +34,7 @@ export class RecoveryRig {
     const cluster = await TestCluster.start(options);
     onTestFinished(async ({ task }) => {
       if (task.result?.state === 'fail') {
-        for (const { name, log } of cluster.members)
-          process.stderr.write(`${name}: ${log.slice(-3000)}`);
+        for (const { name, log } of cluster.members) printErrorLine(`${name}: ${log.slice(-3000)}`);
       }
       await cluster.close();
       for (const tool of [utl, ctl]) tool.remove();

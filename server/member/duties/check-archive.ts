@@ -130,7 +130,7 @@ async function isTakingOver(
   return later?.completeMs !== head.completeMs && !(await isLate());
 }
 
-/** The folder, only with proof: a member that was down lacks the end of its own cluster's archive. */
+/** The folder, only with proof: a member that was down lacks the end of its own archive. */
 async function differs(
   bucket: Bucket,
   history: StoredHistory,

@@ -188,5 +188,5 @@ export const FREE_SPACE_POLL_MS = 5000;
 /** 3,000 gRPC connections without TLS add 66 MB to the resident memory. */
 export const CONNECTION_BYTES = 22_000;
 
-/** A member that is kept out of a restored cluster is asked many times a second, but named rarely. */
+/** A machine that is kept out of a restored cluster is asked too often to log each answer. */
 export const KEPT_OUT_REPORT_MS = 30_000;

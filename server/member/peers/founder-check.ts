@@ -1,6 +1,6 @@
 // Keeps the history that a restore has given up out of the restored cluster. The restored members
 // are its founders. This member exchanges no Raft message with a founder that has not served yet,
-// until that founder's view of the cluster shows the same history; see cluster/restored-founders.ts.
+// until that founder's view of the cluster shows the same history. See ADR 31.
 
 import { createHash } from 'node:crypto';
 import { isEtcdError } from '../../../lib/base/errors.ts';
@@ -103,8 +103,8 @@ export class FounderCheck {
     const { membership, node } = this.#member;
     const isMember = membership.member(from) !== undefined;
     if (isMember ? this.trusts(from) : this.#mayBeAdded(from)) return true;
-    // Once the restored members have had a quorum, the given-up history has none, unless this is the
-    // only one. The first node of a cluster that grew, as under kubeadm, gets that cluster's IDs.
+    // Once several restored members have had a quorum, the old history has none. A lone one proves
+    // nothing: the first node of a cluster that grew, as under kubeadm, gets that cluster's IDs.
     const mayLead = isMember
       ? this.#kinships.get(from) === 'ahead'
       : node.term > 1 && this.#founders.length > 1;

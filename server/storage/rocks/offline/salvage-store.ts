@@ -36,7 +36,7 @@ export interface SalvagedStore {
   /** Some of the blanked blocks or dropped tables were of the small buckets, or of revisions. */
   readonly lacksMeta: boolean;
   readonly lacksRevisions: boolean;
-  /** An older table may show records of the small buckets that a lost one had changed or deleted. */
+  /** An older table may show rows of the small buckets that a lost one had changed. */
   readonly hasOutdatedMeta: boolean;
   /** The newest revision in a damaged table; 0 without one. */
   readonly damagedRevisionMax: number;
