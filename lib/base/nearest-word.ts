@@ -58,7 +58,7 @@ export function variableFields(variable: string, known: Iterable<string>): Recor
 /**
  * The optimal string alignment distance: Levenshtein's, with two swapped neighbours as one edit.
  */
-function editsBetween(a: string, b: string): number {
+export function editsBetween(a: string, b: string): number {
   let older: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {

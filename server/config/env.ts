@@ -3,7 +3,7 @@
 // object; only main.ts touches process.env.
 
 import { environmentName } from '../../lib/base/flag-variable.ts';
-import { variableFields } from '../../lib/base/nearest-word.ts';
+import { editsBetween, variableFields } from '../../lib/base/nearest-word.ts';
 import { markedVariable } from '../../lib/base/pasted.ts';
 import { shownValue } from '../../lib/base/safe-text.ts';
 import type { BitnamiSettings } from './config.ts';
@@ -42,11 +42,17 @@ export function readBitnamiSettings(environment: Environment): BitnamiSettings {
   if (isYes('ALLOW_NONE_AUTHENTICATION')) return { expectsSnapshot };
   const empty = ROOT_PASSWORD_VARIABLES.find((name) => environment[name] === '');
   if (empty === undefined) {
-    const isLike = (name: string): boolean => LIKE_ROOT_PASSWORD.test(name) && !!environment[name];
+    const isLike = (name: string): boolean => isLikeRootPassword(name) && !!environment[name];
     const misnamedPassword = Object.keys(environment).find(isLike);
     return { expectsSnapshot, ...(misnamedPassword && { misnamedPassword }) };
   }
   throw new ConfigError(`${empty} is empty; leave it out for a cluster without authentication`);
+}
+
+function isLikeRootPassword(name: string): boolean {
+  // More edits would take in names such as ETCD_RO_PASSWORD.
+  const isMistyped = ROOT_PASSWORD_VARIABLES.some((known) => editsBetween(name, known) === 1);
+  return isMistyped || LIKE_ROOT_PASSWORD.test(name);
 }
 
 /** The flags that `environment` sets beyond those `given` on the command line. */

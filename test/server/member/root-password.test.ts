@@ -60,7 +60,9 @@ it('refuses a misnamed password only while authentication is off, and never logs
   const { status, stdout } = await etcdutl(['check', '--', `--data-dir=${member.dataDir}`], env);
   expect([status, stdout]).toEqual([1, expect.stringMatching('refused: ETCD_ROOT_PASS is not')]);
   expect(stdout).not.toContain('made-up-words');
-  await expect(member.restart(env)).rejects.toThrow('the new cluster would be open');
+  for (const slip of [env, { ETCD_ROTO_PASSWORD: 'x' }, { ETCD_ROOT_PSSWORD_FILE: 'x' }])
+    await expect(member.restart(slip)).rejects.toThrow('the new cluster would be open');
+  await member.restart({ ETCD_RO_PASSWORD: 'x', ETCD_PASSWORD: 'x' });
   await member.restart({ ...env, ALLOW_NONE_AUTHENTICATION: 'yes' });
   await put();
   await expect(member.restart(env)).rejects.toThrow('authentication is off');
