@@ -238,10 +238,10 @@ export class Maintenance {
   /**
    * Streams a snapshot file of the whole store. The last part is the SHA-256 of the rest. Throws if
    * the stream ends early. There is no timeout by default. A member that is cut off streams its old
-   * data, so make a linearizable call to it first.
+   * data, so make a linearizable read from it first.
    * @example
    * ```ts
-   * await client.cluster.memberList({ linearizable: true });
+   * await client.kv.get('any-key');
    * for await (const { blob } of client.maintenance.snapshot()) await file.appendFile(blob);
    * ```
    */

@@ -4,11 +4,13 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, rm } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/client.ts';
+import { BACKUP_PROBE_KEY } from '../../lib/base/backup-probe.ts';
 import { equalBytes } from '../../lib/base/bytes.ts';
+import { GrpcStatus } from '../../lib/base/errors.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile } from '../../lib/process/durable-files.ts';
-import { clientCall } from '../failure.ts';
+import { failureText, isCallFailure } from '../failure.ts';
 import { CONFIRM_TIMEOUT_MS, SNAPSHOT_WRITE_BYTES } from '../limits.ts';
 import { openPartFile } from '../part-file.ts';
 import { humanSize } from '../print/go-text.ts';
@@ -16,6 +18,13 @@ import { Progress } from '../progress.ts';
 
 const SHA256_BYTES = 32;
 const SECTOR_BYTES = 512;
+
+/** The statuses of a wrong or missing credential. */
+const REFUSALS: readonly number[] = [
+  GrpcStatus.invalidArgument,
+  GrpcStatus.permissionDenied,
+  GrpcStatus.unauthenticated,
+];
 
 interface SaveRequest {
   readonly client: EtcdClient;
@@ -25,22 +34,24 @@ interface SaveRequest {
 }
 
 /**
- * A member that is cut off still gives a snapshot, of old data. It answers a linearizable call only
- * once it has all that a quorum has acknowledged. The member list needs no permission, and works
- * under every alarm. Throws ExitError.
+ * A member that is cut off still gives a snapshot, of old data. It answers a linearizable read only
+ * once it has all that a quorum has acknowledged, also under an alarm and behind a gRPC proxy.
+ * Throws ExitError, or the refusal of the caller that the snapshot would get too.
  */
 export async function confirmCurrent(
   client: EtcdClient,
   endpoint: string,
   timeoutMs: number = CONFIRM_TIMEOUT_MS,
 ): Promise<void> {
-  await clientCall(
-    Exit.interrupted,
-    () => client.cluster.memberList({ linearizable: true, timeoutMs }),
-    (text) =>
-      `${endpoint} did not confirm with a quorum that its data is current: ${text}; ` +
-      'if the member runs, etcdctl snapshot save --consistency=s saves the data that it has',
-  );
+  try {
+    await client.kv.get(BACKUP_PROBE_KEY, { countOnly: true, timeoutMs });
+  } catch (cause) {
+    if (!isCallFailure(cause) || REFUSALS.includes(cause.status)) throw cause;
+    const message =
+      `${endpoint} did not confirm with a quorum that its data is current: ${failureText(cause)}; ` +
+      'if the member runs, etcdctl snapshot save --consistency=s saves the data that it has';
+    throw new ExitError(Exit.interrupted, message, { cause });
+  }
 }
 
 /** Returns the storage version, which servers report since 3.6. */

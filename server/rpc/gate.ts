@@ -1,6 +1,8 @@
 // The checks before every handler: whether this member may serve the call, the client's API
 // version, and the require-leader option. etcd: server/etcdserver/api/v3rpc/interceptor.go.
 
+import { BACKUP_PROBE_KEY } from '../../lib/base/backup-probe.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
 import {
   EtcdError,
   type EtcdErrorCode,
@@ -101,11 +103,9 @@ function wantsLeader(call: AnyCall): boolean {
 function isServedByLearner(call: AnyCall, servesReads: boolean): boolean {
   const { learner } = traitsOf(call.path);
   if (learner === 'always' || (servesReads && learner !== undefined)) return true;
-  return (
-    learner === 'serializable' &&
-    call.kind === 'unary' &&
-    decodeRangeRequest(call.message).serializable
-  );
+  if (learner !== 'serializable' || call.kind !== 'unary') return false;
+  const { serializable, key } = decodeRangeRequest(call.message);
+  return serializable || equalBytes(key, BACKUP_PROBE_KEY);
 }
 
 function createRequestCounter(registry: MetricRegistry): CountRequest {
