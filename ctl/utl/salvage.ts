@@ -45,10 +45,12 @@ export async function salvageInto(paths: DataPaths, { scratch, file }: Target): 
     const ofLog = await addLog(store, paths.wal, { scratch, file });
     const lines = found.length > 0 ? found : ['no damage found'];
     // Without the log, nothing can be said of the newest writes.
-    if (found.length === 0 && ofLog[0]?.startsWith('lost')) lines[0] += ' in the store';
+    const isLogLost = ofLog[0]?.startsWith('lost') === true;
+    if (found.length === 0 && isLogLost) lines[0] += ' in the store';
     for (const line of [...lines, ...ofLog]) writeOut(`${line}\n`);
-    if (!store.lacksMeta) return 'none';
-    return store.hasOutdatedMeta ? 'outdated' : 'missing';
+    if (store.hasOutdatedMeta) return 'outdated';
+    if (store.logProblem !== undefined && isLogLost) return 'behind';
+    return store.lacksMeta ? 'missing' : 'none';
   } finally {
     await store.close();
   }

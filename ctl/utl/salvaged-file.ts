@@ -1,7 +1,7 @@
 // Finishes a salvaged database so that its restore is safe. Clients may have seen lost revisions,
 // so it asks for a raised one. If the damage may have hit the users, it comes back closed.
 
-import { equalBytes, utf8Text } from '../../lib/base/bytes.ts';
+import { equalBytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { BboltReader, type Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { writeBboltFile } from '../../server/storage/bbolt/bbolt-writer.ts';
@@ -21,9 +21,12 @@ import { META_BUCKET } from './revision-record.ts';
 /**
  *   none      the records of users and authentication are intact
  *   missing   some may be missing, but those that were read are current
+ *   behind    both logs are damaged, so the newest changes are missing
  *   outdated  those that were read may have been changed or deleted since
  */
-export type UsersLoss = 'none' | 'missing' | 'outdated';
+export type UsersLoss = 'none' | 'missing' | 'behind' | 'outdated';
+
+const ROLES_BUCKET = utf8Bytes('authRoles');
 
 type Bucket = readonly [name: Uint8Array, pairs: readonly Pair[]];
 
@@ -36,7 +39,7 @@ export async function finishSalvage(
   try {
     const reader = new BboltReader(file);
     const changed: Bucket[] = [[META_BUCKET, withSalvageMark(reader)]];
-    const mayBeClosed = loss === 'outdated' || (loss === 'missing' && !showsAuthOff(reader));
+    const mayBeClosed = loss === 'missing' ? !showsAuthOff(reader) : loss !== 'none';
     if (mayBeClosed) changed.push(...closed(reader, loss));
     const others = reader
       .bucketNames()
@@ -56,11 +59,14 @@ export async function finishSalvage(
 
 /** Prints what it changes. */
 function closed(reader: BboltReader, loss: UsersLoss): Bucket[] {
-  const read = [...reader.pairs(USERS_BUCKET)];
-  // An older record may bring back a deleted user, a changed password or a revoked role.
-  const [kept, dropped] = loss === 'outdated' ? [[], read] : [read, []];
-  for (const [name] of dropped)
-    writeOut(`lost: user ${quoted(name)}, whose record may be outdated\n`);
+  const keptOf = (bucket: Uint8Array, kind: string): Pair[] => {
+    const read = [...reader.pairs(bucket)];
+    // An older record may bring back a deleted user, a changed password or a revoked permission.
+    if (loss !== 'outdated') return read;
+    for (const [name] of read) writeOut(`lost: ${kind} ${quoted(name)}, which may be outdated\n`);
+    return [];
+  };
+  const [kept, roles] = [keptOf(USERS_BUCKET, 'user'), keptOf(ROLES_BUCKET, 'role')];
   const hasRoot = kept.some(([name]) => utf8Text(name) === 'root');
   const users = hasRoot ? kept : [...kept, lockedRoot()].sort(([a], [b]) => Buffer.compare(a, b));
   writeOut(
@@ -70,5 +76,6 @@ function closed(reader: BboltReader, loss: UsersLoss): Bucket[] {
   return [
     [AUTH_BUCKET, withAuthEnabled(reader)],
     [USERS_BUCKET, users],
+    [ROLES_BUCKET, roles],
   ];
 }

@@ -221,6 +221,21 @@ describe('a salvage that may have lost users', () => {
     expect(saved.stdout).toMatch(/^closed: .* etcdutl reset-password/m);
     expect(await withMember(restored, read, await resetRoot(restored))).toBe('value');
   });
+
+  it('comes back closed if both logs have lost that authentication was enabled', async () => {
+    const dataDir = `${utl.directory}/logs`;
+    await withMember(dataDir, (client) => client.kv.put('secret', 'value'));
+    await withMember(dataDir, async ({ auth }) => {
+      await auth.userAdd('early-user', 'old');
+      await auth.userAdd('root', 'old');
+      await auth.userGrantRole('root', 'root');
+      await auth.enable();
+    });
+    for (const files of [/\.log$/, /\.wal$/]) flipBit(dataDir, files, 'early-user');
+    await utl.run(['snapshot', 'salvage', 'logs.db', `--data-dir=${dataDir}`]);
+    await utl.run(['snapshot', 'restore', 'logs.db', `--data-dir=${dataDir}.restored`]);
+    await expect(withMember(`${dataDir}.restored`, read)).rejects.toThrow('user name is empty');
+  });
 });
 
 it('neither a salvage nor a save calls the copy of a damaged bbolt file good', async () => {
