@@ -21,17 +21,23 @@ interface Founder {
  */
 export type Kinship = 'sibling' | 'ahead' | 'otherData' | 'earlier' | 'otherId';
 
-/** `members` is the peer's own list. */
+/**
+ * `members` is the list of the machine at the peer's URL, which may be another member by now.
+ * `hasBegun` means that this member's log has an entry beyond the restore.
+ */
 export function kinshipOf(
-  own: Founder & { readonly hasVoted: boolean },
+  own: Founder & { readonly hasBegun: boolean },
   peer: Founder & { readonly members: readonly Member[] },
 ): Kinship {
   if (peer.clusterId !== own.clusterId) return 'otherId';
   if (peer.source !== undefined && peer.source !== own.source) return 'otherData';
-  const published = peer.members.filter(hasPublished).map(({ id }) => id);
-  // A late machine is unpublished in the cluster that its siblings have begun.
-  if (!own.hasVoted) return published.includes(own.id) ? 'earlier' : 'sibling';
-  return published.includes(peer.id) ? 'ahead' : 'sibling';
+  if (!own.hasBegun) return isAwaited(peer.members, own.id) ? 'sibling' : 'earlier';
+  return isAwaited(peer.members, peer.id) ? 'sibling' : 'ahead';
+}
+
+/** A founder is in the list from the start, and stays unpublished until it first serves. */
+function isAwaited(members: readonly Member[], id: bigint): boolean {
+  return members.some((member) => member.id === id && !hasPublished(member));
 }
 
 export function hasPublished({ clientUrls }: Member): boolean {

@@ -109,9 +109,13 @@ function connect(
       ),
   });
   const tokenLogger = logging.logger('identity/token-journal.ts');
-  const founders = new FounderCheck(member, logging.logger('member/peers/founder-check.ts'));
-  const trusts = (id: bigint): boolean => founders.trusts(id);
   const connector = (): PeerConnector => transport.connector;
+  const founders = new FounderCheck(
+    member,
+    connector,
+    logging.logger('member/peers/founder-check.ts'),
+  );
+  const trusts = (id: bigint): boolean => founders.trusts(id);
   const tokens = keepTokens(member, { connector, trusts }, tokenLogger);
   const network: PeerNetwork = createPeerNetwork(
     member,
@@ -203,7 +207,7 @@ class MemberSockets {
     await life.start({
       name: 'founder check',
       phase: 'duties',
-      start: () => founders.start(network.transport.connector),
+      start: () => founders.start(),
       close: (cancel) => cancel(),
     });
     await life.start({

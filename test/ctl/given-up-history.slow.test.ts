@@ -1,12 +1,14 @@
 // Goal: a backup is current, and a restored cluster takes no log, peer, archive folder or token
 // from the history that it has given up. Method: real members and tools, one situation each;
 // restore-histories.slow.test.ts combines them. A failure means wrong data or a leak.
+import { spawn } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { AlarmType } from '../../lib/proto/gen/rpc.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import { freePort } from '../support/free-ports.ts';
 import { compatFile } from '../support/paths.ts';
+import { PROGRAMS } from '../support/programs.ts';
 import { contentOf, KEPT_OUT, listOf, RecoveryRig, walDirOf } from '../support/recovery-rig.ts';
 import { Tool } from '../support/tool-process.ts';
 import { retried } from '../support/until.ts';
@@ -42,6 +44,38 @@ describe('a backup', () => {
     expect(stderr).toMatch(/did not confirm with a quorum .* --consistency=s/);
     expect([status > 0, existsSync(file)]).toEqual([true, false]);
     await rig.save(member, 'old.db', '--consistency=s');
+  });
+
+  it('is taken from a learner, and needs a quorum behind a gRPC proxy too', async () => {
+    const rig = await RecoveryRig.start({ size: 2 });
+    const [member, other] = rig.cluster.members;
+    const learner = await rig.cluster.create({ name: 'learner' });
+    await rig.cluster.join(learner, true);
+    await rig.save(learner, 'learner.db');
+
+    const address = `127.0.0.1:${await freePort()}`;
+    const flags = [
+      `--endpoints=${member.url}`,
+      `--listen-addr=${address}`,
+      `--data-dir=${rig.pathOf('proxy')}`,
+    ];
+    const proxy = spawn(process.execPath, [PROGRAMS.etcd, 'grpc-proxy', 'start', ...flags], {
+      stdio: 'ignore',
+    });
+    onTestFinished(() => void proxy.kill('SIGKILL'));
+    const save = (endpoint: string, timeout: string) =>
+      rig.ctl.run([
+        `--endpoints=${endpoint}`,
+        `--command-timeout=${timeout}`,
+        'snapshot',
+        'save',
+        'x.db',
+      ]);
+    await expect.poll(async () => (await save(address, '1m')).status).toBe(0);
+    await other.kill();
+    for (const endpoint of [address, learner.url]) {
+      expect((await save(endpoint, '3s')).stderr).toContain('did not confirm with a quorum');
+    }
   });
 
   it('of the agent is not taken from a leader that has not noticed the loss of its quorum', async () => {
@@ -157,6 +191,49 @@ describe("under etcd's own command and the old token", () => {
     }
   });
 
+  /** The old machine has the longer log, and campaigns while the restored members have no leader. */
+  async function expectKeptOut(rig: RecoveryRig, old: TestMember, restored: readonly TestMember[]) {
+    for (const member of restored) await member.kill();
+    await rig.cluster.launch(old);
+    await rig.cluster.launch(restored[0]);
+    const campaigns = () => old.process.log.split('starting a new election').length;
+    await expect.poll(() => restored[0].process.log).toContain('starting a new election');
+    const before = campaigns();
+    await expect
+      .poll(() => campaigns() > before + 2 || old.process.log.includes('became leader'))
+      .toBe(true);
+    await rig.serve(restored);
+    for (const member of restored) expect(await contentOf(member)).toEqual(['precious=yes']);
+  }
+
+  it('a machine that was once replaced, and has missed the restore, is kept out', async () => {
+    const rig = await RecoveryRig.start({ size: 3, args: ['--strict-reconfig-check=false'] });
+    const [a, b, c] = rig.cluster.members;
+    const { memberId } = (await c.status()).header;
+    await rig.loseDisk(c);
+    await retried('the removal', () => a.client.cluster.memberRemove(memberId));
+    await rig.cluster.join(c, false);
+    const restore = ['snapshot', 'restore', await saveAndDelete(rig)];
+    for (const member of [c, b, a]) await member.kill();
+    for (const member of [a, b]) await rig.restore(member, [a, b, c], restore);
+    await rig.serve([a, b]);
+    await expectKeptOut(rig, c, [a, b]);
+  });
+
+  it('a forgotten machine is kept out after the restored cluster has grown again', async () => {
+    const rig = await RecoveryRig.start({ size: 1, args: ['--strict-reconfig-check=false'] });
+    const a = rig.cluster.member('a');
+    for (const name of 'bc') await rig.cluster.join(await rig.cluster.create({ name }), false);
+    const [, b, c] = rig.cluster.members;
+    const restore = ['snapshot', 'restore', await saveAndDelete(rig)];
+    for (const member of [c, b]) await member.kill();
+    await rig.loseDisk(b);
+    await rig.restore(a, [a], restore);
+    await rig.serve([a], [a]);
+    await rig.cluster.join(b, false);
+    await expectKeptOut(rig, c, [a, b]);
+  });
+
   it('a late machine follows a leader that was added after the restore', async () => {
     const rig = await RecoveryRig.start({ size: 3, args: ['--strict-reconfig-check=false'] });
     const founders = rig.cluster.members;
@@ -181,14 +258,13 @@ it("a drill with production's flags leaves its folder of the archive alone", asy
     '--archive-interval=2s',
     '--archive-verify=false',
   ];
-  // A lone member never calls its peer URL, and by default every machine has the same one.
-  const peerUrl = `http://127.0.0.1:${await freePort()}`;
+  const live = await rig.cluster.create({ name: 'a', args });
+  // The copy has production's peer URL, at which production answers.
   const identity = [
     '--name=a',
-    `--initial-advertise-peer-urls=${peerUrl}`,
-    `--initial-cluster=a=${peerUrl}`,
+    `--initial-advertise-peer-urls=${live.peerUrl}`,
+    `--initial-cluster=a=${live.peerUrl}`,
   ];
-  const live = await rig.cluster.create({ name: 'a', args: [...args, ...identity] });
   await rig.serve([live]);
   await live.whenLogged('wrote a base');
   const file = await saveAndDelete(rig);

@@ -20,7 +20,8 @@ import { FIRST_LOOK_MS_MAX, LOOK_MS_MAX, SILENCE_MS_MAX } from '../../archive/li
 import { claimName, claimsPath } from '../../archive/names.ts';
 import { readHead } from '../../archive/read-head.ts';
 import type { Head } from '../../archive/records.ts';
-import { formatId } from '../../cluster/member.ts';
+import { formatId, type Member } from '../../cluster/member.ts';
+import { hasPublished } from '../../cluster/restored-founders.ts';
 import { fetchMembers } from '../../cluster/transport/cluster-queries.ts';
 import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
@@ -95,7 +96,10 @@ async function look(
   try {
     const limitMs = isFounder ? FIRST_LOOK_MS_MAX : LOOK_MS_MAX;
     const { head, otherFolder, isPlainRefused } = await within(limitMs, read());
-    if (otherFolder !== undefined && !(isFounder && (await isFounded(config, member)))) {
+    if (
+      otherFolder !== undefined &&
+      !(isFounder && (await membersOfBegun(config, member)).length > 0)
+    ) {
       return otherHistoryError(otherFolder);
     }
     if (isPlainRefused) return plaintextError(member);
@@ -121,9 +125,13 @@ async function isTakingOver(
   const silenceMs = Math.min(2 * config.archive.intervalMs, SILENCE_MS_MAX);
   const waitMs = Math.min(silenceMs, head.completeMs + silenceMs - Date.now());
   if (waitMs <= 0) return false;
-  // The writers may be the other machines of this restore.
-  const isLate = (): Promise<boolean> =>
-    isFounded(config, { clusterId, otherPeerUrls: restore.peerUrls });
+  // The writers may be the other machines of this restore. Their cluster still waits for this one.
+  const isLate = async (): Promise<boolean> => {
+    const members = await membersOfBegun(config, { clusterId, otherPeerUrls: restore.peerUrls });
+    return members.some(
+      (one) => restore.memberIds.includes(formatId(one.id)) && !hasPublished(one),
+    );
+  };
   if (await isLate()) return false;
   await wait(PROCESS_SCHEDULER, waitMs);
   const later = await within(LOOK_MS_MAX, readAgain());
@@ -145,15 +153,15 @@ async function differs(
   return isOther ? formatId(clusterId) : undefined;
 }
 
-/** The other founders may have formed the cluster, and begun its archive, before this one came. */
-async function isFounded(config: ServerConfig, founder: Founder): Promise<boolean> {
-  if (founder.otherPeerUrls.length === 0) return false;
+/** Empty unless the other founders have formed the cluster, and so may have begun its archive. */
+async function membersOfBegun(config: ServerConfig, founder: Founder): Promise<readonly Member[]> {
+  if (founder.otherPeerUrls.length === 0) return [];
   const asker = createAsker(config, SILENT_LOGGER);
   const remote = await fetchMembers(asker, founder.otherPeerUrls, FOUNDING_QUESTION_MS)
     .catch(() => undefined)
     .finally(() => asker.connector.close());
-  if (remote?.clusterId !== founder.clusterId) return false;
-  return remote.members.some(({ clientUrls }) => clientUrls.length > 0);
+  const isBegun = remote?.clusterId === founder.clusterId && remote.members.some(hasPublished);
+  return isBegun ? remote.members : [];
 }
 
 function within<Result>(limitMs: number, work: Promise<Result>): Promise<Result> {

@@ -1,6 +1,7 @@
 // Keeps the history that a restore has given up out of the restored cluster. The restored members
 // are its founders. This member exchanges no Raft message with a founder that has not served yet,
-// until that founder's view of the cluster shows the same history. See ADR 31.
+// until that founder's view of the cluster shows the same history. It hears an unknown sender only
+// once a trusted member lists it. See ADR 31.
 
 import { createHash } from 'node:crypto';
 import { isEtcdError } from '../../../lib/base/errors.ts';
@@ -8,7 +9,11 @@ import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { formatId, type Member, maybeParseId } from '../../cluster/member.ts';
 import { hasPublished, type Kinship, kinshipOf } from '../../cluster/restored-founders.ts';
-import { ClusterQuestionError, fetchMembers } from '../../cluster/transport/cluster-queries.ts';
+import {
+  ClusterQuestionError,
+  fetchMembers,
+  type RemoteCluster,
+} from '../../cluster/transport/cluster-queries.ts';
 import type { PeerConnector } from '../../cluster/transport/peer-connector.ts';
 import { type Message, MessageType } from '../../raft/types.ts';
 import {
@@ -21,7 +26,7 @@ import { FOUNDING_QUESTION_MS, KEPT_OUT_REPORT_MS } from '../parts/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | 'node'>;
+type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | 'node' | 'raft'>;
 
 const PROBLEMS: Readonly<Record<Exclude<Kinship, 'sibling'>, string>> = {
   ahead: 'it has served, but not in this cluster as far as this member knows',
@@ -31,11 +36,12 @@ const PROBLEMS: Readonly<Record<Exclude<Kinship, 'sibling'>, string>> = {
 };
 
 const ADVICE =
-  'restore the same file with the same flags on every machine (docs/restore.md); if a cluster ' +
-  'already serves the right data, run etcdctl member replace on the machines that it lacks';
+  'restore the same file with the same flags and release of etcdutl on every machine ' +
+  '(docs/restore.md); if a cluster already serves the right data, run etcdctl member replace on the machines that it lacks';
 
 export class FounderCheck {
   readonly #member: Restored;
+  readonly #connector: () => PeerConnector;
   readonly #logger: Logger;
   /** Undefined unless this member was restored. */
   #record: RestoreRecord | undefined = undefined;
@@ -45,8 +51,10 @@ export class FounderCheck {
   readonly #kinships: Map<bigint, Kinship> = new Map();
   readonly #pending: Set<bigint> = new Set();
   readonly #reportedMs: Map<bigint, number> = new Map();
+  #vouchingMs = Number.NEGATIVE_INFINITY;
 
-  constructor(member: Restored, logger: Logger) {
+  constructor(member: Restored, connector: () => PeerConnector, logger: Logger) {
+    this.#connector = connector;
     this.#member = member;
     this.#logger = logger;
   }
@@ -62,7 +70,7 @@ export class FounderCheck {
   }
 
   /** Call it before the peer port opens. Returns the function that stops it. */
-  async start(connector: PeerConnector): Promise<Cancel> {
+  async start(): Promise<Cancel> {
     const { host, config, membership } = this.#member;
     const record = await recordOf(this.#member);
     this.#record = record;
@@ -73,7 +81,7 @@ export class FounderCheck {
         .filter((member) => this.#founders.includes(member.id) && !hasPublished(member));
       this.#awaited = new Set(awaited.map(({ id }) => id));
       if (awaited.length === 0) cancel();
-      for (const founder of awaited) void this.#ask(connector, founder);
+      for (const founder of awaited) if (!this.trusts(founder.id)) void this.#judge(founder);
     };
     const cancel = host.scheduler.every(config.heartbeatIntervalMs, poll);
     poll();
@@ -100,50 +108,60 @@ export class FounderCheck {
 
   #admits({ from, type }: Message): boolean {
     if (!this.isRestored) return true;
-    const { membership, node } = this.#member;
-    const isMember = membership.member(from) !== undefined;
-    if (isMember ? this.trusts(from) : this.#mayBeAdded(from)) return true;
-    // Once several restored members have had a quorum, the old history has none. A lone one proves
-    // nothing: the first node of a cluster that grew, as under kubeadm, gets that cluster's IDs.
-    const mayLead = isMember
-      ? this.#kinships.get(from) === 'ahead'
-      : node.term > 1 && this.#founders.length > 1;
-    if (!mayLead || (type !== MessageType.app && type !== MessageType.heartbeat)) return false;
-    this.#kinships.set(from, 'sibling');
-    return true;
+    const kinship = this.#kinships.get(from);
+    if (this.#member.membership.member(from) === undefined) {
+      if (kinship !== 'sibling') this.#askWhoWasAdded();
+      return kinship === 'sibling';
+    }
+    // Once the restored members have had a quorum, the old history has none, and so no leader.
+    const isLeader = type === MessageType.app || type === MessageType.heartbeat;
+    if (kinship === 'ahead' && isLeader) this.#kinships.set(from, 'sibling');
+    return this.trusts(from);
   }
 
-  /** Until the restored cluster grows, an unknown sender was added in the given-up history. */
-  #mayBeAdded(id: bigint): boolean {
-    if (this.#kinships.get(id) === 'sibling') return true;
-    return this.#member.membership.members().some((member) => !this.#founders.includes(member.id));
+  /** An unknown sender was added while this member was behind, or in the old history. */
+  #askWhoWasAdded(): void {
+    const { host, config, membership } = this.#member;
+    const nowMs = host.clock.monotonicMs();
+    if (nowMs - this.#vouchingMs < config.electionTimeoutMs) return;
+    this.#vouchingMs = nowMs;
+    for (const member of membership.members()) {
+      // An old machine may still run at the URL of a member that has not started.
+      if (!hasPublished(member) && this.#kinships.get(member.id) !== 'sibling') continue;
+      void this.#ask(member).then((peer) => {
+        if (peer?.clusterId !== membership.clusterId) return;
+        for (const { id } of peer.members) {
+          if (!this.#founders.includes(id)) this.#kinships.set(id, 'sibling');
+        }
+      });
+    }
   }
 
-  async #ask(connector: PeerConnector, founder: Member): Promise<void> {
-    const { membership, node } = this.#member;
-    const { id, peerUrls } = founder;
-    if (id === membership.localId || this.trusts(id) || this.#pending.has(id)) return;
+  async #judge(founder: Member): Promise<void> {
+    const { localId, clusterId } = this.#member.membership;
+    const { id } = founder;
+    const peer = await this.#ask(founder);
+    if (peer === undefined || this.trusts(id)) return;
+    const hasBegun = this.#member.raft.lastIndex > this.#founders.length;
+    const own = { id: localId, clusterId, source: this.#record?.source, hasBegun };
+    const kinship = kinshipOf(own, { ...peer, id });
+    // Only the second time, because a sibling is ahead for a moment when it has just published.
+    if (kinship !== 'sibling' && kinship === this.#kinships.get(id)) {
+      this.#report(founder, PROBLEMS[kinship]);
+    }
+    this.#kinships.set(id, kinship);
+  }
+
+  /** Undefined without an answer, and while an earlier question is open. */
+  async #ask({ id, peerUrls }: Member): Promise<RemoteCluster | undefined> {
+    if (id === this.#member.membership.localId || this.#pending.has(id)) return undefined;
     this.#pending.add(id);
     try {
-      const asker = { connector, logger: SILENT_LOGGER };
-      const peer = { ...(await fetchMembers(asker, peerUrls, FOUNDING_QUESTION_MS)), id };
-      if (this.trusts(id)) return;
-      const own = {
-        id: membership.localId,
-        clusterId: membership.clusterId,
-        source: this.#record?.source,
-      };
-      const kinship = kinshipOf({ ...own, hasVoted: node.term > 1 }, peer);
-      if (kinship === 'sibling') {
-        // It vouches for those who have served with it, among them members that were added since.
-        for (const one of peer.members.filter(hasPublished)) this.#kinships.set(one.id, kinship);
-      } else if (kinship === this.#kinships.get(id)) {
-        // The second time, because a sibling is ahead for a moment when it has just published.
-        this.#report(founder, PROBLEMS[kinship]);
-      }
-      this.#kinships.set(id, kinship);
+      const asker = { connector: this.#connector(), logger: SILENT_LOGGER };
+      return await fetchMembers(asker, peerUrls, FOUNDING_QUESTION_MS);
     } catch (error) {
-      if (!(error instanceof ClusterQuestionError)) throw error;
+      if (error instanceof ClusterQuestionError) return undefined;
+      throw error;
     } finally {
       this.#pending.delete(id);
     }
