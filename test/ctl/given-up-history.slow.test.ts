@@ -191,7 +191,7 @@ describe("under etcd's own command and the old token", () => {
     }
   });
 
-  /** The old machine has the longer log, and campaigns while the restored members have no leader. */
+  /** The old machine has the longer log, and campaigns while the others have no leader. */
   async function expectKeptOut(rig: RecoveryRig, old: TestMember, restored: readonly TestMember[]) {
     for (const member of restored) await member.kill();
     await rig.cluster.launch(old);
