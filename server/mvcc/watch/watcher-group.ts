@@ -1,16 +1,18 @@
 // Finds the watchers of a key, using a hash table for single keys and an interval tree for ranges.
 // Watchers of the same range share a "place" (RangePlace), so ten thousand watchers of one prefix
 // are found in one step.
-//
-// The tree is a treap ordered by (key, end). Each node stores the furthest end in its subtree,
-// which is skipped if that end is <= the key. Example, searching for "f":
-//            [c, m) furthest z
-//           /                 \
-//   [a, e) furthest e     [g, z) furthest z     left: e <= f, skipped; [c, m) matches; right: begins after f
 // etcd: server/storage/mvcc/watcher_group.go, pkg/adt.
 
 import { assert } from '../../../lib/base/assert.ts';
 import { Prng } from '../../../lib/base/prng.ts';
+import {
+  collect,
+  collectAll,
+  findRange,
+  insertRange,
+  type RangeNode,
+  removeRange,
+} from './range-tree.ts';
 import { compareWatched, hashBytes, hashWatched } from './watched-key.ts';
 import type { Watcher, WatcherPlace } from './watcher.ts';
 
@@ -70,9 +72,8 @@ export class RangePlace implements WatcherPlace {
   }
 }
 
-/** The place of a range: a node of the treap. */
-class TreePlace extends RangePlace {
-  /** Undefined for no upper bound. */
+/** The place of a range. */
+class TreePlace extends RangePlace implements RangeNode<TreePlace> {
   readonly end: string | undefined;
   readonly priority: number;
   left: TreePlace | undefined = undefined;
@@ -138,7 +139,7 @@ export class WatcherGroup {
       while (single !== undefined && compareWatched(single.key, key) !== 0) single = single.next;
       if (single !== undefined) into.push(single);
     }
-    if (this.#root !== undefined) collect(this.#root, key, into);
+    if (this.#root !== undefined) collect<TreePlace>(this.#root, key, into);
   }
 
   /** Calls `visit` with every watcher; it may remove the watcher it is given. */
@@ -149,7 +150,7 @@ export class WatcherGroup {
         places.push(place);
       }
     }
-    collectAll(this.#root, places);
+    collectAll<TreePlace>(this.#root, places);
     for (const place of places) {
       for (let i = place.size - 1; i >= 0; i--) {
         const watcher = place.at(i);
@@ -181,13 +182,13 @@ export class WatcherGroup {
     }
     const place = new TreePlace(watcher, this.#priorities.below(SMALL_INTEGERS));
     this.#rangeCount++;
-    this.#root = insertPlace(this.#root, place);
+    this.#root = insertRange(this.#root, place);
     return place;
   }
 
   #removePlace(place: RangePlace): void {
     if (place instanceof TreePlace) {
-      this.#root = removePlace(this.#root, place);
+      this.#root = removeRange(this.#root, place);
       this.#rangeCount--;
       return;
     }
@@ -203,102 +204,4 @@ export class WatcherGroup {
     assert(before !== undefined, 'a single-key place is in its chain');
     before.next = place.next;
   }
-}
-
-function collect(place: TreePlace, key: Uint8Array, into: RangePlace[]): void {
-  if (place.furthestEnd !== undefined && compareWatched(place.furthestEnd, key) <= 0) return;
-  if (place.left !== undefined) collect(place.left, key, into);
-  if (compareWatched(place.key, key) > 0) return;
-  if (place.end === undefined || compareWatched(place.end, key) > 0) into.push(place);
-  if (place.right !== undefined) collect(place.right, key, into);
-}
-
-function collectAll(place: TreePlace | undefined, into: RangePlace[]): void {
-  if (place === undefined) return;
-  collectAll(place.left, into);
-  into.push(place);
-  collectAll(place.right, into);
-}
-
-function findRange(
-  root: TreePlace | undefined,
-  key: string,
-  end: string | undefined,
-): TreePlace | undefined {
-  let place = root;
-  while (place !== undefined) {
-    const order = compareRanges(key, end, place);
-    if (order === 0) return place;
-    place = order < 0 ? place.left : place.right;
-  }
-  return undefined;
-}
-
-function insertPlace(root: TreePlace | undefined, place: TreePlace): TreePlace {
-  if (root === undefined) return place;
-  if (compareRanges(place.key, place.end, root) < 0) {
-    root.left = insertPlace(root.left, place);
-    if (root.left.priority > root.priority) return rotateRight(root, root.left);
-  } else {
-    root.right = insertPlace(root.right, place);
-    if (root.right.priority > root.priority) return rotateLeft(root, root.right);
-  }
-  updateFurthest(root);
-  return root;
-}
-
-function removePlace(root: TreePlace | undefined, place: TreePlace): TreePlace | undefined {
-  assert(root !== undefined, 'a range place is in the tree');
-  if (root === place) return merge(root.left, root.right);
-  if (compareRanges(place.key, place.end, root) < 0) root.left = removePlace(root.left, place);
-  else root.right = removePlace(root.right, place);
-  updateFurthest(root);
-  return root;
-}
-
-function merge(a: TreePlace | undefined, b: TreePlace | undefined): TreePlace | undefined {
-  if (a === undefined) return b;
-  if (b === undefined) return a;
-  if (a.priority > b.priority) {
-    a.right = merge(a.right, b);
-    updateFurthest(a);
-    return a;
-  }
-  b.left = merge(a, b.left);
-  updateFurthest(b);
-  return b;
-}
-
-function rotateRight(root: TreePlace, pivot: TreePlace): TreePlace {
-  root.left = pivot.right;
-  pivot.right = root;
-  updateFurthest(root);
-  updateFurthest(pivot);
-  return pivot;
-}
-
-function rotateLeft(root: TreePlace, pivot: TreePlace): TreePlace {
-  root.right = pivot.left;
-  pivot.left = root;
-  updateFurthest(root);
-  updateFurthest(pivot);
-  return pivot;
-}
-
-function updateFurthest(place: TreePlace): void {
-  let furthest = place.end;
-  if (place.left !== undefined) furthest = further(furthest, place.left.furthestEnd);
-  if (place.right !== undefined) furthest = further(furthest, place.right.furthestEnd);
-  place.furthestEnd = furthest;
-}
-
-function further(a: string | undefined, b: string | undefined): string | undefined {
-  if (a === undefined || b === undefined) return undefined;
-  return a >= b ? a : b;
-}
-
-function compareRanges(key: string, end: string | undefined, place: TreePlace): number {
-  if (key !== place.key) return key < place.key ? -1 : 1;
-  if (end === place.end) return 0;
-  return further(end, place.end) === end ? 1 : -1;
 }
