@@ -18,22 +18,32 @@ export class FairQueue<T> {
     this.#size++;
   }
 
-  shift(): T | undefined {
+  /** The item that `shift` returns next. */
+  get first(): T | undefined {
+    const [list] = this.#lists.values();
+    return list?.[0];
+  }
+
+  /** With `keepsTurn`, the same owner is next. */
+  shift(keepsTurn = false): T | undefined {
     const [first] = this.#lists;
     if (first === undefined) return undefined;
     const [owner, list] = first;
-    this.#lists.delete(owner);
+    if (!keepsTurn || list.length === 1) this.#lists.delete(owner);
     if (list.length > 1) this.#lists.set(owner, list);
     this.#size--;
     return list.shift();
   }
 
-  /** Removes the newest item of the owner with the most. */
-  evict(): T | undefined {
-    if (this.#size === 0) return undefined;
-    const [owner, list] = [...this.#lists].reduce((a, b) => (b[1].length > a[1].length ? b : a));
-    if (list.length === 1) this.#lists.delete(owner);
-    this.#size--;
-    return list.pop();
+  /** Removes each owner's first items for as long as they are due, without changing the turns. */
+  shiftDue(isDue: (item: T) => boolean): T[] {
+    const due: T[] = [];
+    for (const [owner, list] of this.#lists) {
+      const count = list.findIndex((item) => !isDue(item));
+      if (count < 0) this.#lists.delete(owner);
+      for (const item of count < 0 ? list : list.splice(0, count)) due.push(item);
+    }
+    this.#size -= due.length;
+    return due;
   }
 }

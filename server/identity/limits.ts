@@ -103,10 +103,11 @@ export const WAITING_MS_MAX = 5000;
 export const WAITING_CHECK_MS = 2;
 
 /**
- * Queued password jobs. A hash takes 50 to 100 ms at the default cost, so clients would time out in
- * a longer queue.
+ * The memory of waiting password jobs, and that of one without its request. About 15,000 logins
+ * of one address and user may wait, since clientv3 logs in for all streams that ended together.
  */
-export const PASSWORDS_WAITING_MAX = 1000;
+export const PASSWORD_JOBS_BYTES_MAX: number = 32 * 1024 * 1024;
+export const PASSWORD_JOB_BYTES = 1024;
 
 /** bcrypt ignores further bytes. etcd refuses to set a longer password. */
 export const PASSWORD_BYTES_MAX = 72;

@@ -1,14 +1,20 @@
 // Hashes and verifies passwords. Each takes about 0.1 s of CPU by design, so a few run at a time on
 // other threads. Clients are served round-robin, so a flood of logins delays only its sender. etcd
 // does not limit concurrency.
+//
+// Logins that wait together with the same password and hash share one check. Each still waits for
+// its own turn and a free thread, and only then may use a shared result. Otherwise a guesser could
+// test guesses against the logins of others at no cost.
 
+import { hash as digestOf } from 'node:crypto';
 import { cpuUsage } from 'node:process';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
+import { FairShare } from '../../lib/base/fair-share.ts';
 import { asError } from '../../lib/base/message-of.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { type Bcrypt, loadBcrypt } from './bcrypt.ts';
-import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
+import { PASSWORD_BYTES_MAX, PASSWORD_JOB_BYTES, PASSWORD_JOBS_BYTES_MAX } from './limits.ts';
 
 /** The client that requested a password job. */
 export interface PasswordClient {
@@ -16,17 +22,31 @@ export interface PasswordClient {
   readonly name: string;
   /** The user logging in. Users of one client name are also served round-robin. */
   readonly user?: string;
+  /** The size of its request (default: that of the password). */
+  readonly heldBytes?: number;
   /** True once the client no longer waits for the result. */
   readonly finished: boolean;
   /** Is told the time of the job, without that of waiting for its turn. */
   addWork?(tookMs: number): void;
 }
 
-interface Job {
+/** One run of bcrypt. */
+interface Task<T> {
+  readonly work: (bcrypt: Bcrypt) => Promise<T>;
+  /** Set once the work has begun. */
+  result?: Promise<T | Error>;
+}
+
+/** A task that is kept for as long as jobs wait for it. */
+interface Check extends Task<boolean> {
+  jobCount: number;
+}
+
+interface Job<T = unknown> {
   readonly client: PasswordClient;
-  /** Returns a callback that delivers the result. */
-  readonly work: (bcrypt: Bcrypt) => Promise<() => void>;
-  readonly fail: (error: Error) => void;
+  readonly task: Task<T>;
+  /** Is called once; without a result if the client has gone. */
+  end(result?: T | Error): void;
 }
 
 export interface PasswordOptions {
@@ -41,7 +61,9 @@ export class Passwords {
   readonly #load: () => Promise<Bcrypt>;
   /** Queues by client name. The first is served next. */
   readonly #jobsOf: Map<string, FairQueue<Job>> = new Map();
-  #waitingCount = 0;
+  /** By a digest of the hash and the password. A new password has a new hash. */
+  readonly #checks: Map<string, Check> = new Map();
+  readonly #memory: FairShare = new FairShare(PASSWORD_JOBS_BYTES_MAX);
   #runningCount = 0;
 
   constructor(options: PasswordOptions, load: () => Promise<Bcrypt> = loadBcrypt) {
@@ -57,14 +79,10 @@ export class Passwords {
 
   /** The text that the store keeps, in the form that Go writes. */
   hash(client: PasswordClient, password: string, done: (result: string | Error) => void): void {
-    this.#add({
-      client,
-      fail: done,
-      work: async (bcrypt) => {
-        const salt = await bcrypt.genSalt(this.#options.cost, 'a');
-        const hash = await bcrypt.hash(password, salt);
-        return () => done(hash);
-      },
+    const work = async (bcrypt: Bcrypt): Promise<string> =>
+      bcrypt.hash(password, await bcrypt.genSalt(this.#options.cost, 'a'));
+    this.#add(client, password, { work }, (result) => {
+      if (result !== undefined) done(result);
     });
   }
 
@@ -74,70 +92,73 @@ export class Passwords {
     { password, hash }: { readonly password: string; readonly hash: string },
     done: (result: boolean | Error) => void,
   ): void {
-    this.#add({
-      client,
-      fail: done,
-      work: async (bcrypt) => {
-        const isRight = await bcrypt.compare(password, hash);
-        return () => done(isRight);
-      },
+    const key = digestOf('sha256', JSON.stringify([hash, password]));
+    const work = (bcrypt: Bcrypt): Promise<boolean> => bcrypt.compare(password, hash);
+    const check = this.#checks.getOrInsert(key, { work, jobCount: 0 });
+    check.jobCount++;
+    this.#add(client, password, check, (result) => {
+      if (--check.jobCount === 0) this.#checks.delete(key);
+      if (result !== undefined) done(result);
     });
   }
 
-  #add(job: Job): void {
-    const { name, user } = job.client;
-    const jobs = this.#jobsOf.get(name) ?? new FairQueue();
-    this.#jobsOf.set(name, jobs);
-    jobs.push(user, job);
-    if (++this.#waitingCount > PASSWORDS_WAITING_MAX) this.#evict();
+  /** Refuses a client that has used up its share of memory, whatever its password. */
+  #add<T>(client: PasswordClient, password: string, task: Task<T>, done: Job<T>['end']): void {
+    const { name, user, heldBytes = password.length } = client;
+    const owner = `${name} ${user}`;
+    const sizeBytes = PASSWORD_JOB_BYTES + heldBytes;
+    if (!this.#memory.take(owner, sizeBytes)) {
+      done(new EtcdError('tooManyRequests'));
+      return;
+    }
+    const end = (result?: T | Error): void => {
+      this.#memory.release(owner, sizeBytes);
+      done(result);
+    };
+    this.#jobsOf.getOrInsertComputed(name, () => new FairQueue()).push(user, { client, task, end });
     this.#runNext();
-  }
-
-  /** A full queue refuses the client that fills it, not the one that comes next. */
-  #evict(): void {
-    const [name, jobs] = [...this.#jobsOf].reduce((a, b) => (b[1].size > a[1].size ? b : a));
-    if (jobs.size === 1) this.#jobsOf.delete(name);
-    this.#waitingCount--;
-    jobs.evict()?.fail(new EtcdError('tooManyRequests'));
   }
 
   #runNext(): void {
     while (this.#runningCount < this.#options.threadCount) {
       const job = this.#take();
       if (job === undefined) return;
-      if (job.client.finished) continue;
-      this.#runningCount++;
-      void this.#run(job);
+      if (job.client.finished) job.end();
+      else {
+        job.task.result ??= this.#run(job);
+        void job.task.result.then(job.end);
+      }
     }
   }
 
-  async #run(job: Job): Promise<void> {
-    const answer = await this.#load()
+  async #run({ client, task }: Job): Promise<unknown> {
+    this.#runningCount++;
+    const result = await this.#load()
       .then(async (bcrypt) => {
         const startMs = SYSTEM_CLOCK.monotonicMs();
         const usageBefore = cpuUsage();
-        const deliver = await job.work(bcrypt);
+        const value = await task.work(bcrypt);
         // Waiting for a processor is not work, so the process's own time is a second bound.
         const { user, system } = cpuUsage(usageBefore);
         const tookMs = SYSTEM_CLOCK.monotonicMs() - startMs;
-        job.client.addWork?.(Math.min(tookMs, (user + system) / 1000));
-        return deliver;
+        client.addWork?.(Math.min(tookMs, (user + system) / 1000));
+        return value;
       })
-      .catch((error: unknown) => () => job.fail(asError(error)));
+      .catch(asError);
     this.#runningCount--;
     this.#runNext();
-    answer();
+    return result;
   }
 
-  /** Takes the next client's oldest job and moves that client to the back. */
+  /** Takes the next client's oldest job. That ends the client's turn if the job needs a thread. */
   #take(): Job | undefined {
     const [first] = this.#jobsOf;
     if (first === undefined) return undefined;
     const [name, jobs] = first;
-    this.#jobsOf.delete(name);
-    const job = jobs.shift();
+    const keepsTurn = jobs.first?.task.result !== undefined;
+    const job = jobs.shift(keepsTurn);
+    if (!keepsTurn || jobs.size === 0) this.#jobsOf.delete(name);
     if (jobs.size > 0) this.#jobsOf.set(name, jobs);
-    this.#waitingCount--;
     return job;
   }
 }

@@ -16,7 +16,7 @@ import type { CallAccess } from './access.ts';
 import type { GrpcPeer, UnaryCall } from './grpc/types.ts';
 import { LOGIN_TRIES_MAX, PASSWORD_WORK_FRACTION } from './limits.ts';
 import { isClientV3 } from './redirects.ts';
-import { LOGIN_ENDING, type RepeatedCalls } from './repeated-calls.ts';
+import type { RepeatedCalls } from './repeated-calls.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
 
@@ -24,6 +24,7 @@ import { failCall } from './status.ts';
 export interface PasswordClient {
   readonly name: string;
   readonly user?: string;
+  readonly heldBytes?: number;
   readonly finished: boolean;
   addWork?(tookMs: number): void;
 }
@@ -67,34 +68,16 @@ const KEPT_LOGINS: WeakMap<GrpcPeer, string> = new WeakMap();
 export function authenticate(deps: AuthenticateDeps, call: UnaryCall): void {
   const { name, password } = decodeAuthenticateRequest(call.message);
   const login = new LoginCall(deps, call, name, password);
-  if (deps.repeated?.addLogin(call, () => login.answerHere()) === true) return;
+  if (login.beginWait()) return;
   deps.proposer.readIndex({
     caller: call,
     // etcd: read.go waits for a lagging member without a timeout.
     isPatient: isClientV3(call),
     onReadable: (error) => {
       if (error === undefined) login.check();
-      else failLogin(call, error);
+      else login.fail(error);
     },
   });
-}
-
-/**
- * After a timeout or a change of leader, clientv3 would give up, and close the watches that needed
- * the login. Repeating one is harmless, so it gets the status that it retries.
- */
-function failLogin(call: UnaryCall, error: EtcdError): void {
-  if (error.status === GrpcStatus.unavailable && isClientV3(call) && !isUnboundedFirst(call))
-    call.fail(LOGIN_ENDING.status, LOGIN_ENDING.message);
-  else failCall(call, error);
-}
-
-/**
- * True for the login of `clientv3.New` without a `DialTimeout`, which would repeat for minutes and
- * has no watch to lose. Later logins carry the client's previous token, if it has one.
- */
-function isUnboundedFirst(call: UnaryCall): boolean {
-  return call.deadlineMs === Number.POSITIVE_INFINITY && call.metadata('token') === undefined;
 }
 
 class LoginCall {
@@ -111,13 +94,30 @@ class LoginCall {
     this.#password = password;
   }
 
+  /** Notes that the login waits for a leader. Returns true if it is answered without one instead. */
+  beginWait(): boolean {
+    return this.#deps.repeated?.addLogin(this.#call, () => this.#answerHere()) === true;
+  }
+
+  /**
+   * clientv3 repeats no login after an error of etcd's, and closes the watches that needed it. So
+   * errors that will pass are replaced.
+   */
+  fail(error: EtcdError): void {
+    const isPassing = error.status === GrpcStatus.unavailable || error.code === 'tooManyRequests';
+    if (!isPassing || this.#deps.repeated?.endLogin(this.#call) !== true)
+      failCall(this.#call, error);
+  }
+
   check(): void {
     this.#tryCount++;
+    this.#deps.repeated?.removeLogin(this.#call);
     try {
       const stored = this.#deps.users.passwordOf(this.#name);
       const question = { password: this.#password, hash: stored.hash };
       this.#deps.passwords.verify(passwordClient(this.#call, this.#name), question, (result) => {
         if (result === true) this.#propose(stored);
+        else if (isEtcdError(result)) this.fail(result);
         else this.#refuse(result === false ? new EtcdError('authFailed') : result);
       });
     } catch (error) {
@@ -129,7 +129,7 @@ class LoginCall {
    * Answers without a leader, in a way that grants nothing new: with the token that the call
    * carries, or that none is needed. Returns false if that is not a valid token of this user.
    */
-  answerHere(): boolean {
+  #answerHere(): boolean {
     const { access, tokens, users, passwords, header } = this.#deps;
     const { revision, isEnabled } = access.rules;
     const call = this.#call;
@@ -152,8 +152,9 @@ class LoginCall {
     try {
       const question = { password: this.#password, hash: users.passwordOf(this.#name).hash };
       passwords.verify(passwordClient(call, this.#name), question, (result) => {
-        // The password may have changed on the other members, so it is not known to be wrong.
         if (result === true) respond();
+        else if (isEtcdError(result)) this.fail(result);
+        // The password may have changed on the other members, so it is not known to be wrong.
         else failCall(call, new EtcdError('timeout'));
       });
     } catch (error) {
@@ -173,7 +174,7 @@ class LoginCall {
 
   /** The entry's header has no user, because the caller is not logged in yet. */
   #propose(stored: StoredPassword): void {
-    if (this.#call.finished) return;
+    if (this.#call.finished || this.beginWait()) return;
     const { proposer, tokens } = this.#deps;
     const raw = encodeInternalAuthenticateRequest({
       name: this.#name,
@@ -182,7 +183,7 @@ class LoginCall {
     });
     proposer.submit(proposer.prepare(PayloadField.authenticate, raw), {
       onOutcome: (outcome) => {
-        if (outcome instanceof EtcdError) failLogin(this.#call, outcome);
+        if (outcome instanceof EtcdError) this.fail(outcome);
         // A login always produces an AuthResult.
         else this.#onAssigned(stored, outcome as AuthResult);
       },
@@ -217,6 +218,7 @@ export function passwordClient(call: UnaryCall, user = ''): PasswordClient {
   return {
     name: addressOwner(call.peer.remoteAddress),
     user,
+    heldBytes: call.message.length,
     addWork: (tookMs) => call.addWork(PASSWORD_WORK_FRACTION * tookMs),
     get finished() {
       return call.finished;

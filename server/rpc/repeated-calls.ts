@@ -15,7 +15,7 @@ import { dueMsOf, type Ending, isClientV3, redirect } from './redirects.ts';
  * Ends a login, with which clientv3 begins each stream. Once its attempts are used up, clientv3
  * starts over after this error, but closes its watches after any of etcd's own (`isHaltErr`).
  */
-export const LOGIN_ENDING: Ending = { status: GrpcStatus.unavailable, message: OUT_OF_SERVICE };
+const LOGIN_ENDING: Ending = { status: GrpcStatus.unavailable, message: OUT_OF_SERVICE };
 
 /** Ends a stream that clientv3 should open again without telling its program. */
 const STREAM_ENDING: Ending = {
@@ -83,6 +83,29 @@ export class RepeatedCalls {
     if (mayAnswer && hasReturned && answerHere()) return true;
     this.#add(call, 'login', mayAnswer ? answerHere : undefined);
     return false;
+  }
+
+  /** The login has had its answer from a leader. Its wait for a password check is no outage. */
+  removeLogin(call: GrpcCall): void {
+    this.#waiting.delete(call);
+  }
+
+  /**
+   * Ends a login that has met a passing error so that it is repeated, unless an outage has lasted
+   * too long for that. Returns false for other clients than clientv3.
+   */
+  endLogin(call: GrpcCall): boolean {
+    if (!isClientV3(call)) return false;
+    const absence = this.#deps.absence();
+    const waiting = absence?.isLong === true ? this.#waiting.get(call) : undefined;
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (
+      absence === undefined ||
+      waiting === undefined ||
+      !this.#decide(call, waiting, absence, nowMs)
+    )
+      call.fail(LOGIN_ENDING.status, LOGIN_ENDING.message);
+    return true;
   }
 
   /** Notes a keep-alive stream, since it reads no renewals while it waits for its token. */

@@ -1,6 +1,7 @@
 // The axes of users and roles.
 import { expect } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes } from '../../lib/base/bytes.ts';
+import { Passwords } from '../../server/identity/passwords.ts';
 import { AuthWorld, permissionOf } from '../support/auth-harness.ts';
 import { type Axis, Work } from './axis.ts';
 
@@ -22,6 +23,21 @@ export const USER_AXES: readonly Axis[] = [
       for (let i = 0; i < n; i++)
         expect(store.rightsOf(`user${i}`).read.covers(utf8Bytes('inbox0'), EMPTY_BYTES)).toBe(true);
       return work.count / n;
+    },
+  },
+  {
+    name: 'password checks, by the clients of one user that log in together',
+    n: 500,
+    cost: async (n) => {
+      let checks = 0;
+      const bcrypt = { compare: async () => ++checks > 0 };
+      const passwords = new Passwords({ cost: 4, threadCount: 2 }, async () => bcrypt);
+      const logIn = (_, i) =>
+        new Promise((done) =>
+          passwords.verify({ name: `${i}` }, { password: 'p', hash: 'h' }, done),
+        );
+      expect(await Promise.all(Array.from({ length: n }, logIn))).toEqual(Array(n).fill(true));
+      return checks;
     },
   },
 ];

@@ -357,6 +357,7 @@ it('admits a redirected keep-alive stream again for as long as etcd would have k
 it("lets clientv3's login wait for a member that lags, but not for a missing read index", () => {
   const checked: string[] = [];
   const deps = {
+    repeated,
     proposer: world.node,
     users: { passwordOf: () => ({}) },
     passwords: { verify: ({ name }) => checked.push(name) },
@@ -392,31 +393,72 @@ it("lets clientv3's login wait for a member that lags, but not for a missing rea
   expect(checked).toHaveLength(1);
 });
 
+/** A login without a token or a deadline, as after `auth enable`. Each wait succeeds by default. */
+function logIn({
+  metadata = GO,
+  readIndex = ({ onReadable }) => onReadable(),
+  verify = (_client, _question, done) => done(true),
+  submit = (_, { onOutcome }) => onOutcome({ answer: {}, revision: 1 }),
+}) {
+  const call = new FakeUnary('/etcdserverpb.Auth/Authenticate', new Uint8Array(), { metadata });
+  const deps = {
+    repeated,
+    proposer: { readIndex, prepare: () => undefined, submit },
+    access: { rules: { isEnabled: true, revision: 1 } },
+    header: { header: () => undefined },
+    users: { passwordOf: () => ({ revision: 1 }) },
+    passwords: { verify },
+    tokens: { newSecret: () => 'secret', issue: (_, done) => done('token') },
+  };
+  authenticate(deps, Object.assign(call, { startedMs: world.time.monotonicMs() }));
+  return call;
+}
+
 it.each([
   ['timeout', OUT_OF_SERVICE],
   ['timeoutDueToLeaderFail', OUT_OF_SERVICE],
+  ['leaderChanged', OUT_OF_SERVICE],
   ['stopped', OUT_OF_SERVICE],
+  ['tooManyRequests', OUT_OF_SERVICE],
   ['authNotEnabled', 'etcdserver: authentication is not enabled'],
-])("clientv3's login whose proposal fails with %s ends with: %s", (code, message) => {
-  const deps = {
-    proposer: {
-      readIndex: ({ onReadable }) => onReadable(),
-      prepare: () => undefined,
-      submit: (_, { onOutcome }) => onOutcome(new EtcdError(code)),
-    },
-    users: { passwordOf: () => ({}) },
-    passwords: { verify: (_client, _question, done) => done(true) },
-    tokens: { newSecret: () => 'secret' },
-  };
-  const endOf = (metadata: Record<string, string>, deadlineMs: number) => {
-    const call = new FakeUnary('/etcdserverpb.Auth/Authenticate', new Uint8Array(), { metadata });
-    authenticate(deps, Object.assign(call, { deadlineMs }));
-    return call.ended?.message;
-  };
-  expect(endOf({ ...GO, token: 'previous' }, Infinity)).toBe(message);
-  expect(endOf(GO, 30_000)).toBe(message);
-  // clientv3.New without a DialTimeout fails as on etcd.
-  expect(endOf(GO, Infinity)).toBe(new EtcdError(code).message);
+])("clientv3's login that meets %s ends with: %s", (code, message) => {
+  const error = new EtcdError(code);
+  for (const failing of [
+    { readIndex: ({ onReadable }) => onReadable(error) },
+    { verify: (_client, _question, done) => done(error) },
+    { submit: (_, { onOutcome }) => onOutcome(error) },
+  ]) {
+    expect(logIn(failing).ended?.message).toBe(message);
+    expect(logIn({ ...failing, metadata: {} }).ended?.message).toBe(error.message);
+  }
+});
+
+describe('in a loss of quorum', () => {
+  beforeEach(() => {
+    world.time.every(100, () => world.node.contact.onLeaderlessPeer(2n));
+  });
+
+  it('clientv3.New without a DialTimeout fails as on etcd, whichever timer fires first', () => {
+    world.time.advance(3010);
+    const call = logIn({
+      readIndex: ({ onReadable }) =>
+        world.time.after(7000, () => onReadable(new EtcdError('timeout'))),
+    });
+    world.time.advance(7000);
+    expect(call.ended?.message).toBe('etcdserver: request timed out');
+  });
+
+  it.each([
+    [1000, undefined],
+    [7200, 'etcdserver: request timed out'],
+  ])('a login that waits for its check, and then %d ms for a leader, fails with %s', (ms, text) => {
+    const call = logIn({
+      verify: (_client, _question, done) => world.time.after(20_000, () => done(true)),
+      submit: () => undefined,
+    });
+    world.time.advance(20_000 + ms);
+    expect(call.ended?.message).toBe(text);
+  });
 });
 
 it.each([5000, Infinity])(

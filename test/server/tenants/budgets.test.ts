@@ -7,7 +7,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { Scanner } from '../../../server/console/scanner.ts';
 import { CallGate } from '../../../server/http/gateway/call-gate.ts';
 import { KeysRoute } from '../../../server/http/v2/keys-route.ts';
-import { PASSWORDS_WAITING_MAX, SIMPLE_TOKENS_MAX } from '../../../server/identity/limits.ts';
+import { SIMPLE_TOKENS_MAX } from '../../../server/identity/limits.ts';
 import { Passwords } from '../../../server/identity/passwords.ts';
 import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
 import { WaitingCalls } from '../../../server/identity/waiting-calls.ts';
@@ -197,14 +197,16 @@ it('checks the passwords of other addresses and users beside a flood of logins',
     compare: async () => true,
   }));
   const checked = [];
-  const logIn = (name, user) =>
+  const logIn = (name, user, password = user) =>
     new Promise((done) =>
-      passwords.verify({ name, user }, {}, (result) => done(result === true && checked.push(user))),
+      passwords.verify({ name, user }, { password }, (result) =>
+        done(result === true && checked.push(user)),
+      ),
     );
-  const flood = Array.from({ length: PASSWORDS_WAITING_MAX + 100 }, () => logIn('here', 'app'));
+  const flood = Array.from({ length: 20_000 }, (_, i) => logIn('here', 'app', `guess ${i}`));
   await Promise.all([...flood, logIn('elsewhere', 'other'), logIn('here', 'root')]);
   expect(checked.slice(0, 4)).toEqual(['app', 'app', 'other', 'root']);
-  expect(checked).toHaveLength(PASSWORDS_WAITING_MAX + 1);
+  expect(checked.length).toBeLessThan(flood.length);
 });
 
 const ARRIVALS = [...Array(20).fill('noisy'), 'quiet'];
