@@ -282,6 +282,15 @@ export const PROMPT_WRITE_MS_MAX = 500;
 export const PACING_MS = 100;
 
 /**
+ * A watcher's keys count as lagging for one to two of these periods after it last lagged: longer
+ * than a client takes to read a full stream.
+ */
+export const LAGGING_KEYS_MS = 1000;
+
+/** The part of its timeout for which a write may wait for watchers. The rest is for the log. */
+export const PACED_TIMEOUT_FRACTION: number = 1 / 2;
+
+/**
  * The bytes of paced writes in a turn of all voters together: 3 ms of work, with the events of
  * three API servers. A socket takes about 1.5 MB in a turn, however long the turn is.
  */

@@ -101,6 +101,7 @@ export class Node implements Proposer {
     this.#pacer = new WritePacer({
       ...deps,
       bytesMax: (options.proposalBytesMax ?? Number.POSITIVE_INFINITY) / 2,
+      requestTimeoutMs: this.#requestTimeoutMs,
       lag: deps.store.watchHub.lag,
       voterCount: () => deps.raft.confState().voters.length,
       propose: (proposal, listener) => this.#propose(proposal, listener),
@@ -211,7 +212,7 @@ export class Node implements Proposer {
   #propose(proposal: Proposal, listener: ProposalListener): void {
     proposal.listener = listener;
     proposal.askedMs = this.#deps.clock.monotonicMs();
-    proposal.deadlineMs = proposal.askedMs + this.#requestTimeoutMs;
+    proposal.deadlineMs ||= proposal.askedMs + this.#requestTimeoutMs;
     if (this.#proposals.add(proposal, this.#options.proposalBytesMax)) this.#loop.wake();
     else listener.onOutcome(new EtcdError('tooManyRequests'));
   }
@@ -342,6 +343,7 @@ export class Node implements Proposer {
     this.stalls.tick(this.#loop.isHeld);
     raft.tick();
     this.contact.tick();
+    this.#pacer.tick(nowMs);
     this.#proposals.expire(nowMs, (proposal) => this.#timeoutOf(proposal));
     this.#reads.tick(nowMs);
     this.screen.measure();

@@ -18,6 +18,7 @@ export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows' | 'ad
   readonly finished: boolean;
   /** It was ended so that its client repeats it, which is not a failure yet. */
   readonly isRedirected?: boolean;
+  readonly startedMs?: number;
   readonly deadlineMs?: number;
 }
 
@@ -41,6 +42,7 @@ export class Proposal {
   /** The user in the entry's header. */
   readonly identity: Identity | undefined;
   listener: ProposalListener | undefined = undefined;
+  /** Includes its wait for watchers; 0 until it waits or is proposed. */
   deadlineMs = 0;
   /**
    * Position in the log once raft took it; 0 before and when it was forwarded to another leader.
@@ -90,7 +92,6 @@ export class Proposal {
 export class Proposals {
   #queue: Proposal[] = [];
   #pendingBytes = 0;
-  /** Ids ascend in the order proposed, which is the order of the deadlines. */
   readonly #byId: NumberMap<Proposal> = new NumberMap();
   readonly #byIndex: NumberMap<Proposal> = new NumberMap();
   readonly #onFailed: (() => void) | undefined;
@@ -180,7 +181,7 @@ export class Proposals {
   expire(nowMs: number, error: (proposal: Proposal) => EtcdError): void {
     let hasExpired = false;
     for (const proposal of this.#byId.values()) {
-      if (proposal.deadlineMs > nowMs) break;
+      if (proposal.deadlineMs > nowMs) continue;
       hasExpired = true;
       // Another proposal may have this index if the log was overwritten.
       if (this.#byIndex.get(proposal.index) === proposal) this.#byIndex.delete(proposal.index);

@@ -1,19 +1,25 @@
 // Keeps watchers current on a saturated member. A turn would otherwise take in any number of
 // writes, but send only a slice of their events. So while watchers are pressed, each turn proposes
-// only a few writes, and the others wait here, before the log.
+// only a few writes of the keys that they watch, and the others wait here, before the log. A write
+// that has waited for half of its timeout goes on regardless, so that pacing fails none.
 //
 // It limits the writes of a turn, not those in flight, so a slow disk or a distant peer changes
 // nothing. And turns follow each other at once while writes wait, so a client that reads slowly
 // does not hold them up: they lose only the time that the member spends on events.
 
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
+import type { Command } from '../apply/command.ts';
 import type { LagReport, WatchLag } from '../mvcc/watch/watch-lag.ts';
 import {
+  LAGGING_KEYS_MS,
   PACED_ADVANCE_FRACTION,
   PACED_LARGE_BYTES_MIN,
   PACED_SMALL_WRITES_MIN,
+  PACED_TIMEOUT_FRACTION,
   PACED_TURN_BYTES,
   PACED_WRITES_MAX,
   PACING_MS,
@@ -24,6 +30,7 @@ export interface PacerDeps {
   readonly lag: WatchLag;
   /** The memory of each queue. Beyond it, writes are proposed at once. */
   readonly bytesMax: number;
+  readonly requestTimeoutMs: number;
   readonly voterCount: () => number;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -31,10 +38,17 @@ export interface PacerDeps {
   readonly propose: (proposal: Proposal, listener: ProposalListener) => void;
 }
 
+interface WaitingWrite {
+  readonly proposal: Proposal;
+  readonly listener: ProposalListener;
+  /** When it stops waiting for watchers. */
+  readonly dueMs: number;
+}
+
 /** Writes of similar size, and what they have used of this turn. */
 class Lane {
   readonly countMin: number;
-  readonly waiting: FairQueue<readonly [Proposal, ProposalListener]> = new FairQueue();
+  readonly waiting: FairQueue<WaitingWrite> = new FairQueue();
   waitingBytes = 0;
   count = 0;
   sizeBytes = 0;
@@ -58,6 +72,7 @@ export class WritePacer {
   /** Doubles in each turn once watchers cope. All writes at once would press them again. */
   #growth = 1;
   #isTurnPlanned = false;
+  #agedMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(deps: PacerDeps) {
     this.#deps = deps;
@@ -68,16 +83,32 @@ export class WritePacer {
   }
 
   submit(proposal: Proposal, listener: ProposalListener): void {
-    const isPaced = this.#pressedMs !== undefined || this.#deps.lag.isPressed;
-    if (!isPaced || !changesKeys(proposal)) {
-      this.#deps.propose(proposal, listener);
+    const { lag, clock, requestTimeoutMs, propose } = this.#deps;
+    const isPaced = this.#pressedMs !== undefined || lag.isPressed;
+    if (!isPaced || !changesLaggingKeys(proposal.command, lag)) {
+      propose(proposal, listener);
       return;
     }
+    const nowMs = clock.monotonicMs();
+    proposal.deadlineMs = nowMs + requestTimeoutMs;
+    // The call may already have waited for the memory that paced writes hold.
+    const dueMs = (listener.caller?.startedMs ?? nowMs) + PACED_TIMEOUT_FRACTION * requestTimeoutMs;
     const lane = proposal.data.length < PACED_LARGE_BYTES_MIN ? this.#small : this.#large;
-    lane.waiting.push(proposal.identity?.name, [proposal, listener]);
+    lane.waiting.push(proposal.identity?.name, { proposal, listener, dueMs });
     lane.waitingBytes += proposal.data.length;
     this.#planTurn();
     this.#release(lane);
+  }
+
+  /** Call it at every heartbeat. */
+  tick(nowMs: number): void {
+    for (const lane of [this.#small, this.#large]) {
+      for (const write of lane.waiting.shiftDue(({ dueMs }) => dueMs <= nowMs))
+        this.#propose(lane, write);
+    }
+    if (nowMs - this.#agedMs < LAGGING_KEYS_MS) return;
+    this.#agedMs = nowMs;
+    this.#deps.lag.age();
   }
 
   /** Hands on all waiting writes, for a member that is about to fail its requests. */
@@ -132,19 +163,39 @@ export class WritePacer {
 
   #releaseNext(lane: Lane): boolean {
     const next = lane.waiting.shift();
-    if (next === undefined) return false;
-    const [proposal, listener] = next;
+    if (next !== undefined) this.#propose(lane, next);
+    return next !== undefined;
+  }
+
+  #propose(lane: Lane, { proposal, listener }: WaitingWrite): void {
     lane.waitingBytes -= proposal.data.length;
     if (listener.caller?.finished !== true) {
       lane.count++;
       lane.sizeBytes += proposal.data.length;
     }
     this.#deps.propose(proposal, listener);
-    return true;
   }
 }
 
 /** Leases, alarms, compactions and the like are never delayed. */
-function changesKeys({ command: { kind } }: Proposal): boolean {
-  return kind === 'put' || kind === 'txn' || kind === 'deleteRange';
+function changesLaggingKeys(command: Command, lag: WatchLag): boolean {
+  if (command.kind === 'put') return lag.concerns(command.request.key, EMPTY_BYTES);
+  if (command.kind === 'txn') return mayChangeLaggingKeys(command.request, lag);
+  return (
+    command.kind === 'deleteRange' && lag.concerns(command.request.key, command.request.rangeEnd)
+  );
+}
+
+/** Either branch may run. */
+function mayChangeLaggingKeys({ success, failure }: TxnRequest, lag: WatchLag): boolean {
+  return hasLaggingKeys(success, lag) || hasLaggingKeys(failure, lag);
+}
+
+function hasLaggingKeys(ops: readonly RequestOp[], lag: WatchLag): boolean {
+  for (const { requestPut: put, requestDeleteRange: deletion, requestTxn: txn } of ops) {
+    if (put !== undefined && lag.concerns(put.key, EMPTY_BYTES)) return true;
+    if (deletion !== undefined && lag.concerns(deletion.key, deletion.rangeEnd)) return true;
+    if (txn !== undefined && mayChangeLaggingKeys(txn, lag)) return true;
+  }
+  return false;
 }

@@ -1,5 +1,6 @@
 // The axes of watchers and versions, on a store in memory.
 import { expect } from 'vitest';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { NumberTable } from '../../server/mvcc/number-table.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
 import { RecordingSink, request } from '../server/mvcc/watch-harness.ts';
@@ -60,6 +61,26 @@ export const WATCHER_AXES: readonly Axis[] = [
       return work.count / sink.sent[1].events.length;
     },
   },
+  ...[
+    ['a put', 'watched50x', ''],
+    ['a deletion beside their keys', 'watched50x', 'watched50y'],
+    ['a deletion of all their keys', 'a', 'z'],
+  ].map(([write, key, rangeEnd]) => ({
+    name: `characters compared to decide whether ${write} waits, by the lagging watchers`,
+    n: 1000,
+    cost: (n: number) => {
+      const store = storeWith(0);
+      const stream = store.watchHub.open({ isFull: () => true, send: () => undefined });
+      for (let i = 0; i < n; i++) {
+        stream.create(request(`watched${i}`));
+        put(store, `watched${i}`, 'x');
+      }
+      const [from, end] = [utf8Bytes(key), utf8Bytes(rangeEnd)];
+      const work = new Work();
+      work.calls(String.prototype, 'charCodeAt', () => store.watchHub.lag.concerns(from, end));
+      return work.count;
+    },
+  })),
 ];
 
 function storeWith(versions: number): MvccStore {

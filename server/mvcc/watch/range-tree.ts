@@ -8,6 +8,7 @@
 
 import { assert } from '../../../lib/base/assert.ts';
 import { compareWatched } from './watched-key.ts';
+import { isFromKey } from './watcher.ts';
 
 export interface RangeNode<N> {
   readonly key: string;
@@ -31,6 +32,30 @@ export function collect<N extends RangeNode<N>>(
   if (compareWatched(node.key, key) > 0) return;
   if (node.end === undefined || compareWatched(node.end, key) > 0) into.push(node);
   if (node.right !== undefined) collect(node.right, key, into);
+}
+
+/** True if some range overlaps the keys from `key` to `end`, where `end` is as in a request. */
+export function overlaps<N extends RangeNode<N>>(
+  root: N | undefined,
+  key: Uint8Array,
+  end: Uint8Array,
+): boolean {
+  for (let node = root; node !== undefined;) {
+    if (isAfter(node.end, key) && beginsBefore(node.key, key, end)) return true;
+    // If a range on the left ends late enough and does not overlap, all on the right begin too late.
+    const { left } = node;
+    node = left !== undefined && isAfter(left.furthestEnd, key) ? left : node.right;
+  }
+  return false;
+}
+
+function isAfter(end: string | undefined, key: Uint8Array): boolean {
+  return end === undefined || compareWatched(end, key) > 0;
+}
+
+function beginsBefore(begin: string, key: Uint8Array, end: Uint8Array): boolean {
+  if (end.length === 0) return compareWatched(begin, key) <= 0;
+  return isFromKey(end) || compareWatched(begin, end) < 0;
 }
 
 export function collectAll<N extends RangeNode<N>>(

@@ -359,7 +359,7 @@ export class WatchCatchUp {
 
   #advance(watcher: Watcher, upTo: number): void {
     if (watcher.wasSynced && upTo < this.#source.revision)
-      this.#host.lag.noteAdvance(upTo + 1 - watcher.minRevision);
+      this.#host.lag.noteAdvance(watcher, upTo + 1 - watcher.minRevision);
     watcher.minRevision = upTo + 1;
   }
 

@@ -50,7 +50,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
   readonly longKeys: FairShare = new FairShare(LONG_WATCHED_BYTES_MAX);
   /** The watchers so far that began further back than one step reads. */
   longReplayCount = 0;
-  readonly lag: WatchLag = new WatchLag();
+  readonly lag: WatchLag;
   readonly #source: WatchSource;
   readonly #synced: WatcherGroup;
   readonly #batch: EventBatch;
@@ -71,6 +71,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
     const { watchSeed = 0, watchBytesMax = Number.POSITIVE_INFINITY } = options;
     this.memory = new FairShare(watchBytesMax);
     this.#synced = new WatcherGroup(watchSeed);
+    this.lag = new WatchLag(watchSeed);
     this.#source = source;
     this.#batch = new EventBatch(source);
     this.#catchUp = new WatchCatchUp(source, this, watchSeed);
@@ -335,7 +336,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
       const events = eventsFrom(all, watcher.minRevision);
       if (events.length > 0) {
         if (watcher.owner.isFull(events)) {
-          this.lag.noteFullStream();
+          this.lag.noteLagging(watcher);
           if (!watcher.owner.takesBurst) {
             this.#setAside(watcher, (events[0] as WatchEvent).modRevision);
             continue;

@@ -1,5 +1,14 @@
-// Tells how the watchers that were current cope with the writes, so that writes can be paced
-// (server/node/write-pacer.ts). A watcher that began in the past counts once it has caught up.
+// Tells how the watchers that were current cope with the writes, and which keys the lagging ones
+// watch, so that writes of those keys can be paced (server/node/write-pacer.ts). A watcher that
+// began in the past counts once it has caught up.
+
+import { Prng } from '../../../lib/base/prng.ts';
+import { findRange, insertRange, overlaps, type RangeNode } from './range-tree.ts';
+import type { Watcher } from './watcher.ts';
+
+type WatchedRange = Pick<Watcher, 'key' | 'end'>;
+
+interface LaggingRange extends RangeNode<LaggingRange> {}
 
 export interface LagReport {
   /** The revisions by which watchers that are still behind have advanced, on average. */
@@ -16,6 +25,18 @@ export class WatchLag {
   #readyCountMax = 0;
   /** Revisions by which they have advanced in total, without reaching the store's. */
   #advance = 0;
+  /**
+   * The ranges that have lagged since the last call of `age`, and before it. The group of watchers
+   * that catch up would not do: it has replays and stopped clients, and lacks full streams.
+   */
+  #recent: LaggingRange | undefined = undefined;
+  #earlier: LaggingRange | undefined = undefined;
+  readonly #priorities: Prng;
+
+  /** `seed` must be secret, or clients could choose ranges that degrade the tree to a list. */
+  constructor(seed: number) {
+    this.#priorities = new Prng(seed);
+  }
 
   /** True if anything was noted in this period. */
   get isPressed(): boolean {
@@ -26,8 +47,26 @@ export class WatchLag {
     return this.#readyCount > 0;
   }
 
-  noteFullStream(): void {
+  /** True if a watcher that has lagged lately watches one of these keys. */
+  concerns(key: Uint8Array, rangeEnd: Uint8Array): boolean {
+    return overlaps(this.#recent, key, rangeEnd) || overlaps(this.#earlier, key, rangeEnd);
+  }
+
+  /** Forgets the ranges that have not lagged since the last call. */
+  age(): void {
+    this.#earlier = this.#recent;
+    this.#recent = undefined;
+  }
+
+  /** The watcher has events that its stream cannot send yet, or that it has yet to read. */
+  noteLagging(watcher: WatchedRange): void {
     this.#isPressed = true;
+    const { key } = watcher;
+    const end = watcher.end === '' ? `${key}\0` : watcher.end;
+    if (findRange(this.#recent, key, end) !== undefined) return;
+    const priority = this.#priorities.below(2 ** 30);
+    const range = { key, end, priority, left: undefined, right: undefined, furthestEnd: end };
+    this.#recent = insertRange(this.#recent, range);
   }
 
   countReady(change: 1 | -1): void {
@@ -35,8 +74,8 @@ export class WatchLag {
     this.#readyCountMax = Math.max(this.#readyCountMax, this.#readyCount);
   }
 
-  noteAdvance(revisions: number): void {
-    this.#isPressed = true;
+  noteAdvance(watcher: WatchedRange, revisions: number): void {
+    this.noteLagging(watcher);
     this.#advance += revisions;
   }
 

@@ -3,11 +3,22 @@
 // caches on a saturated member, or writers that a replay, a slow reader or a slow disk holds up.
 
 import { describe, expect, it } from 'vitest';
-import { encodeLeaseGrantRequest } from '../../../lib/proto/gen/rpc.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import {
+  createDeleteRangeRequest,
+  createPutRequest,
+  createRequestOp,
+  createTxnRequest,
+  encodeDeleteRangeRequest,
+  encodeLeaseGrantRequest,
+  encodePutRequest,
+  encodeTxnRequest,
+} from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { WatchLag } from '../../../server/mvcc/watch/watch-lag.ts';
 import {
   BACKGROUND_SLICE_MS,
+  LAGGING_KEYS_MS,
   PACED_SMALL_WRITES_MIN,
   PACED_TURN_BYTES,
   PACED_WRITES_MAX,
@@ -20,6 +31,8 @@ import { SteppedTime } from '../../support/stepped-scheduler.ts';
 import { request } from '../mvcc/watch-harness.ts';
 
 const POD = 'p'.repeat(10_000);
+const KEY = utf8Bytes('k');
+const EVERYTHING = { key: '', end: undefined };
 
 /** A member with writers that each wait for their answer, and one stream of watchers. */
 class BusyMember {
@@ -101,7 +114,7 @@ describe('on a whole node', () => {
   it('a disk that has not synced limits no writes in flight', () => {
     const { world } = new BusyMember();
     world.log.isInstant = false;
-    world.store.watchHub.lag.noteFullStream();
+    world.store.watchHub.lag.noteLagging(EVERYTHING);
     for (let i = 0; i < 200; i++) world.put('k', POD);
     world.time.settle();
     expect(world.log.entries.filter(({ data }) => data.length > POD.length)).toHaveLength(200);
@@ -109,7 +122,7 @@ describe('on a whole node', () => {
 
   it('Lease objects and leases overtake Pods that wait', () => {
     const { world } = new BusyMember();
-    world.store.watchHub.lag.noteFullStream();
+    world.store.watchHub.lag.noteLagging(EVERYTHING);
     const pods = Array.from({ length: 200 }, () => world.put('k', POD));
     const object = world.put('lease', 'l'.repeat(900));
     const grant = world.submit(
@@ -120,9 +133,23 @@ describe('on a whole node', () => {
     expect([object.length, grant.length, pods.at(-1).length]).toEqual([1, 1, 0]);
   });
 
+  it('a waiting write times out from its arrival', () => {
+    const { world } = new BusyMember();
+    world.log.isInstant = false;
+    world.store.watchHub.lag.noteLagging(EVERYTHING);
+    const pods = Array.from({ length: 200 }, () => world.put('k', POD));
+    world.time.lookMs = 3000;
+    world.time.monotonicMs();
+    world.time.lookMs = 0;
+    world.time.advance(4200);
+    expect(pods.map((outcomes) => outcomes[0]?.code.slice(0, 7))).toEqual(
+      pods.map(() => 'timeout'),
+    );
+  });
+
   it('a stop fails each waiting write once', () => {
     const { world } = new BusyMember();
-    world.store.watchHub.lag.noteFullStream();
+    world.store.watchHub.lag.noteLagging(EVERYTHING);
     const pods = Array.from({ length: 200 }, () => world.put('k', POD));
     expect(world.node.pendingProposals).toBe(200);
     world.node.stop();
@@ -131,17 +158,82 @@ describe('on a whole node', () => {
   });
 });
 
+describe('beside a backlog for a lagging watcher of k', () => {
+  const put = (key) => ({ requestPut: createPutRequest({ key: utf8Bytes(key) }) });
+  const del = (key, end = '') => ({
+    requestDeleteRange: createDeleteRangeRequest({ key: utf8Bytes(key), rangeEnd: utf8Bytes(end) }),
+  });
+  const txn = (success, failure = []) => ({
+    requestTxn: createTxnRequest({
+      success: success.map(createRequestOp),
+      failure: failure.map(createRequestOp),
+    }),
+  });
+
+  /** True if the write is not answered in the turn after the backlog arrived. */
+  function waits({ world }: BusyMember, { requestPut, requestDeleteRange, requestTxn }) {
+    for (let i = 0; i < 1000; i++) world.put('k', 'v'.repeat(1500));
+    const outcomes = requestPut
+      ? world.submit(PayloadField.put, encodePutRequest(requestPut))
+      : requestTxn
+        ? world.submit(PayloadField.txn, encodeTxnRequest(requestTxn))
+        : world.submit(PayloadField.deleteRange, encodeDeleteRangeRequest(requestDeleteRange));
+    world.time.turn();
+    return outcomes.length === 0;
+  }
+
+  function lag(member: BusyMember, key: string) {
+    const sink = { isFull: () => true, takesBurst: true, send: () => undefined };
+    member.world.store.watchHub.open(sink).create(request(key));
+    member.world.put(key, 'v');
+    member.world.time.settle();
+    return member;
+  }
+
+  it.each([
+    ['a put of k', put('k'), true],
+    ['a put of another key', put('k2'), false],
+    ['a deletion of k', del('k'), true],
+    ['a deletion around k', del('a', 'z'), true],
+    ['a deletion from j on', del('j', '\0'), true],
+    ['a deletion up to k', del('a', 'k'), false],
+    ['a transaction on other keys', txn([put('a')], [del('l', 'z')]), false],
+    ['a transaction that puts k', txn([put('a'), put('k')]), true],
+    ['a transaction that may delete k', txn([], [txn([del('a', 'z')])]), true],
+  ])('%s', (_name, op, isPaced) => {
+    expect(waits(lag(new BusyMember(), 'k'), op)).toBe(isPaced);
+  });
+
+  it('a put does not wait for a watcher that is current, or that replays history', () => {
+    const member = lag(new BusyMember(), 'k');
+    const { watchHub } = member.world.store;
+    watchHub.open({ isFull: () => false, send: () => undefined }).create(request('a'));
+    const stopped = watchHub.open({ isFull: () => true, send: () => undefined });
+    stopped.create(request('a', { startRevision: 1 }));
+    expect(waits(member, put('a'))).toBe(false);
+  });
+
+  it.each([
+    [LAGGING_KEYS_MS / 2, true],
+    [3 * LAGGING_KEYS_MS, false],
+  ])('a put of a key whose watcher lagged %d ms ago', (agoMs, isPaced) => {
+    const member = lag(new BusyMember(), 'a');
+    member.world.time.advance(agoMs);
+    expect(waits(lag(member, 'k'), put('a'))).toBe(isPaced);
+  });
+});
+
 describe('the writes of a turn', () => {
   function createPacer(bytesMax = Infinity, voters = 1) {
-    const [time, lag, proposed] = [new SteppedTime(), new WatchLag(), []];
+    const [time, lag, proposed] = [new SteppedTime(), new WatchLag(0), []];
     const propose = (proposal) => proposed.push(proposal);
-    const deps = { lag, bytesMax, clock: time, scheduler: time, propose };
+    const deps = { lag, bytesMax, clock: time, scheduler: time, propose, requestTimeoutMs: 7000 };
     const pacer = new WritePacer({ ...deps, voterCount: () => voters });
-    lag.noteFullStream();
+    lag.noteLagging(EVERYTHING);
     const submit = (count, length, name = undefined, caller = undefined) => {
       for (let i = 0; i < count; i++)
         pacer.submit(
-          { command: { kind: 'put' }, data: { length }, identity: { name } },
+          { command: { kind: 'put', request: { key: KEY } }, data: { length }, identity: { name } },
           { caller },
         );
     };
@@ -151,7 +243,7 @@ describe('the writes of a turn', () => {
       time.turn();
       return proposed.length;
     };
-    return { lag, proposed, submit, turn, time };
+    return { lag, pacer, proposed, submit, turn, time };
   }
 
   const TURN_WRITES = 64;
@@ -160,7 +252,7 @@ describe('the writes of a turn', () => {
   it('follow the catch-up, and grow back while only clients are slow', () => {
     const { lag, submit, turn } = createPacer();
     submit(1000, LARGE_BYTES);
-    const counts = [turn(() => lag.noteAdvance(16)), turn(), turn(), turn(), turn()];
+    const counts = [turn(() => lag.noteAdvance(EVERYTHING, 16)), turn(), turn(), turn(), turn()];
     expect(counts).toEqual([8, 16, 32, TURN_WRITES, TURN_WRITES]);
   });
 
@@ -189,7 +281,7 @@ describe('the writes of a turn', () => {
     submit(9000, LARGE_BYTES);
     turn();
     time.lookMs = PACING_MS;
-    const counts = [turn(), turn(), turn(), turn(() => lag.noteFullStream())];
+    const counts = [turn(), turn(), turn(), turn(() => lag.noteLagging(EVERYTHING))];
     expect(counts).toEqual([2, 4, 8, 1].map((factor) => factor * TURN_WRITES));
   });
 
@@ -199,6 +291,17 @@ describe('the writes of a turn', () => {
     submit(1, LARGE_BYTES, 'quiet');
     turn();
     expect(proposed.findIndex(({ identity }) => identity.name === 'quiet')).toBe(1);
+  });
+
+  it('include all that have waited for half of their timeout, of every user', () => {
+    const { pacer, proposed, submit } = createPacer();
+    for (const startedMs of [0, 1000])
+      for (const user of ['a', 'b']) submit(500, LARGE_BYTES, user, { startedMs });
+    const counts = [3499, 3500, 4500].map((nowMs) => {
+      pacer.tick(nowMs);
+      return proposed.length;
+    });
+    expect([...counts, pacer.waitingCount]).toEqual([TURN_WRITES, 1000, 2000, 0]);
   });
 
   it('do not include those that were canceled', () => {
