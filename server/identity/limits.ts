@@ -103,7 +103,7 @@ export const WAITING_MS_MAX = 5000;
 export const WAITING_CHECK_MS = 2;
 
 /**
- * The memory of waiting password jobs, and that of one without its request. About 15,000 logins
+ * The memory of waiting password jobs, and that of one without its password. About 15,000 logins
  * of one address and user may wait, since clientv3 logs in for all streams that ended together.
  */
 export const PASSWORD_JOBS_BYTES_MAX: number = 32 * 1024 * 1024;

@@ -22,8 +22,6 @@ export interface PasswordClient {
   readonly name: string;
   /** The user logging in. Users of one client name are also served round-robin. */
   readonly user?: string;
-  /** The size of its request (default: that of the password). */
-  readonly heldBytes?: number;
   /** True once the client no longer waits for the result. */
   readonly finished: boolean;
   /** Is told the time of the job, without that of waiting for its turn. */
@@ -104,9 +102,9 @@ export class Passwords {
 
   /** Refuses a client that has used up its share of memory, whatever its password. */
   #add<T>(client: PasswordClient, password: string, task: Task<T>, done: Job<T>['end']): void {
-    const { name, user, heldBytes = password.length } = client;
+    const { name, user } = client;
     const owner = `${name} ${user}`;
-    const sizeBytes = PASSWORD_JOB_BYTES + heldBytes;
+    const sizeBytes = PASSWORD_JOB_BYTES + password.length;
     if (!this.#memory.take(owner, sizeBytes)) {
       done(new EtcdError('tooManyRequests'));
       return;
@@ -155,7 +153,8 @@ export class Passwords {
     const [first] = this.#jobsOf;
     if (first === undefined) return undefined;
     const [name, jobs] = first;
-    const keepsTurn = jobs.first?.task.result !== undefined;
+    const next = jobs.first;
+    const keepsTurn = next?.task.result !== undefined || next?.client.finished === true;
     const job = jobs.shift(keepsTurn);
     if (!keepsTurn || jobs.size === 0) this.#jobsOf.delete(name);
     if (jobs.size > 0) this.#jobsOf.set(name, jobs);

@@ -24,7 +24,6 @@ import { failCall } from './status.ts';
 export interface PasswordClient {
   readonly name: string;
   readonly user?: string;
-  readonly heldBytes?: number;
   readonly finished: boolean;
   addWork?(tookMs: number): void;
 }
@@ -94,7 +93,7 @@ class LoginCall {
     this.#password = password;
   }
 
-  /** Notes that the login waits for a leader. Returns true if it is answered without one instead. */
+  /** Notes that the login waits for a leader. Returns true if it is answered without one. */
   beginWait(): boolean {
     return this.#deps.repeated?.addLogin(this.#call, () => this.#answerHere()) === true;
   }
@@ -218,7 +217,6 @@ export function passwordClient(call: UnaryCall, user = ''): PasswordClient {
   return {
     name: addressOwner(call.peer.remoteAddress),
     user,
-    heldBytes: call.message.length,
     addWork: (tookMs) => call.addWork(PASSWORD_WORK_FRACTION * tookMs),
     get finished() {
       return call.finished;

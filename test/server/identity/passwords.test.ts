@@ -160,10 +160,18 @@ it('a crowd does not wait for a guess between each two of its logins', async () 
   await Promise.all(guesses);
 });
 
+it('logins that were given up cost their client no turns', async () => {
+  const { compared, logIn } = loginRig();
+  const guesses = Array.from({ length: 100 }, (_, i) => logIn({ name: 'guesser' }, `guess ${i}`));
+  for (let i = 0; i < 50; i++) void logIn({ finished: true }, 'right');
+  await Promise.all([...guesses, logIn({}, 'right')]);
+  expect(compared.indexOf('right')).toBe(2);
+});
+
 it('a flood gets half of the memory, and beyond it even the right password is refused', async () => {
   const { logIn } = loginRig();
-  const heldBytes = Math.ceil(PASSWORD_JOBS_BYTES_MAX / 100) - PASSWORD_JOB_BYTES;
-  const flood = () => Array.from({ length: 60 }, () => logIn({ heldBytes }, 'right'));
+  const long = 'p'.repeat(Math.ceil(PASSWORD_JOBS_BYTES_MAX / 100) - PASSWORD_JOB_BYTES);
+  const flood = () => Array.from({ length: 60 }, () => logIn({}, long, long));
   for (let round = 0; round < 2; round++) {
     const results = await Promise.all([...flood(), logIn({ user: 'root' }, 'right')]);
     const refusals = Array(10).fill({ code: 'tooManyRequests' });
