@@ -19,8 +19,8 @@ function holds([from, end]: [string, string], one: string): boolean {
   return end === '' ? one === from : one >= from && (end === '\0' || one < end);
 }
 
-it('finds the ranges of lagging watchers that a write overlaps', () => {
-  fc.assert(
+it('finds the ranges of lagging watchers that a write overlaps', async () => {
+  await fc.assert(
     fc.property(fc.array(range), range, fc.nat(), (watched, written, seed) => {
       const lag = new WatchLag(seed);
       for (const [key, end] of watched)

@@ -42,7 +42,7 @@ export function overlaps<N extends RangeNode<N>>(
 ): boolean {
   for (let node = root; node !== undefined;) {
     if (isAfter(node.end, key) && beginsBefore(node.key, key, end)) return true;
-    // If a range on the left ends late enough and does not overlap, all on the right begin too late.
+    // If a range on the left ends late enough but begins too late, so do all on the right.
     const { left } = node;
     node = left !== undefined && isAfter(left.furthestEnd, key) ? left : node.right;
   }
