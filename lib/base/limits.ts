@@ -109,3 +109,9 @@ export const REVISIONS_PER_MS = 100;
 
 /** When that count began. It stays within the 14 digits that Lua prints exactly until 2055. */
 export const CLOCK_EPOCH_MS = 1_700_000_000_000;
+
+/**
+ * Writes that wait for watchers can fill their pool for seconds. Up to this multiple of it, a
+ * connection with no write in progress still gets one in.
+ */
+export const NEWCOMER_FACTOR: number = 9 / 8;

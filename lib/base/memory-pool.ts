@@ -11,6 +11,7 @@ import { type Owner, ROOT_OWNER } from './fair-share.ts';
 import {
   LAST_STEP_FACTOR,
   MEDIUM_RESPONSE_BYTES,
+  NEWCOMER_FACTOR,
   OVERDRAWN_FACTOR,
   RESERVE_FACTOR,
   SLOW_HOLD_TICKS,
@@ -240,13 +241,16 @@ export class MemoryPool {
 
   /**
    * True if the request may use the reserve above the limit, which grants one step to a connection
-   * that holds little memory. Only pools with a pace have a reserve.
+   * that holds little memory. Without eviction, it is only for a connection that holds none.
    */
   #mayUseReserve(
     { client, sizeBytes: ownBytes }: Hold,
     { sizeBytes, minBytes }: PendingRequest,
   ): boolean {
-    if (typeof this.#options.eviction === 'string' || minBytes > STEP_BYTES) return false;
+    const { eviction } = this.#options;
+    if (eviction === 'overflow' || minBytes > STEP_BYTES) return false;
+    if (eviction === 'never')
+      return this.bytesOf(client) === 0 && this.hasRoom(client, NEWCOMER_FACTOR * this.limitBytes);
     const hasKeptUp = this.bytesOf(client) - ownBytes <= MEDIUM_RESPONSE_BYTES;
     const isLastStep = sizeBytes < STEP_BYTES;
     // More memory would not speed up a crowd, and faster clients would have to queue behind it.

@@ -95,9 +95,9 @@ it('lets a short response pass the long ones of its own connection', () => {
   expect([other.ask(1), open('', other.client).ask(0.125)]).toEqual([false, true]);
 });
 
-it('a pool has no reserve where no client can stall', () => {
+it('a pool has no reserve beyond an eighth where no client can stall', () => {
   const { open } = rigOf('never');
-  open('').holding(16);
+  open('').holding(18);
   expect(open('').ask(0.25)).toBe(false);
 });
 
@@ -205,4 +205,13 @@ it('keeps the reserve from a crowd, and excuses no delay once the crowd has stop
   for (const hold of slow) hold.resize(0);
   tick(PACE.ticks + 3);
   expect(told).toEqual(['step', 'stalled yields', 'waiter']);
+});
+
+it('lets each connection that holds nothing add one write to a full pool, up to an eighth', () => {
+  const pool = new MemoryPool({ limitBytes: 8000, eviction: 'never', soon: () => undefined });
+  const write = (client, sizeBytes: number) => new Hold(pool, client).take(sizeBytes, () => 0);
+  const [busy, quiet] = [{}, {}];
+  for (const client of [busy, {}]) write(client, 4000);
+  const granted = [busy, quiet, quiet, {}, {}].map((client) => write(client, 500));
+  expect(granted).toEqual([false, true, false, true, false]);
 });
