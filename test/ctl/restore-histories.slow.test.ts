@@ -234,7 +234,7 @@ class Story {
   }
 }
 
-it.each(seedsOr(1, 3))(
+it.each(seedsOr(4, 6))(
   'keeps the restored data in the random history %i',
   async (seed) => {
     const story = new Story(await RecoveryRig.start({}), new Prng(seed));

@@ -23,7 +23,7 @@ export interface TransportContext {
   readonly timing: PeerTiming;
   readonly blocks: EntryBlocks;
   /** A peer answered that this member was removed. */
-  readonly onRemovedHere: () => void;
+  readonly onRemovedHere: (peer: MemberId) => void;
 }
 
 export interface PeerContext extends TransportContext {

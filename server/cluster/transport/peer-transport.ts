@@ -71,8 +71,8 @@ export class PeerTransport {
       clock,
       timing: { ...DEFAULT_TIMING, ...options.timing },
       blocks: new EntryBlocks(),
-      onRemovedHere: () => {
-        if (this.#isRemovedHere || this.#isStopped) return;
+      onRemovedHere: (peer) => {
+        if (this.#isRemovedHere || this.#isStopped || raft.trusts?.(peer) === false) return;
         this.#isRemovedHere = true;
         onPermanentlyRemoved();
       },

@@ -97,7 +97,7 @@ export class Pipeline {
     metrics.sentFailures.inc();
     // A forwarded request keeps its first sender, which may be the removed one.
     if (error instanceof MemberRemovedError && from === this.#peer.identity.localId)
-      onRemovedHere();
+      onRemovedHere(id);
     this.#startWorker();
   }
 }

@@ -164,7 +164,7 @@ export class SnapshotSender {
       raft.reportUnreachable(id);
     }
     raft.reportSnapshot(id, false);
-    if (error instanceof MemberRemovedError) peer.onRemovedHere();
+    if (error instanceof MemberRemovedError) peer.onRemovedHere(id);
   }
 }
 

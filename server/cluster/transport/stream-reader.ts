@@ -186,7 +186,7 @@ export class StreamReader {
         return;
       case 410:
         this.#refused(request, 'the member has been permanently removed from the cluster', url);
-        this.#peer.onRemovedHere();
+        this.#peer.onRemovedHere(this.#peer.id);
         return;
       case 404: {
         const { id, identity } = this.#peer;

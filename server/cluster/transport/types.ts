@@ -35,6 +35,8 @@ export interface RaftPort {
   isRemoved(id: MemberId): boolean;
   /** False for a message from another history of the cluster. Default: true. */
   admits?(message: Message): boolean;
+  /** False for a peer that may have another history, in which this member may be removed. */
+  trusts?(id: MemberId): boolean;
   /** True while no quorum needs this member, so it may be throttled. */
   isDispensable(): boolean;
 }

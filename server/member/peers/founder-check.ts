@@ -65,7 +65,11 @@ export class FounderCheck {
 
   /** Adds the check to the ports, and this member's source to its answers. */
   guard(ports: PeerPorts): PeerPorts {
-    const raft = { ...ports.raft, admits: (message: Message) => this.#admits(message) };
+    const raft = {
+      ...ports.raft,
+      admits: (message: Message) => this.#admits(message),
+      trusts: (id: bigint) => this.trusts(id),
+    };
     return { ...ports, raft, node: { ...ports.node, source: () => this.#record?.source } };
   }
 
