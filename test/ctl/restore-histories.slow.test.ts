@@ -51,16 +51,18 @@ class Story {
     }
     await this.#rig.serve(this.#members);
     for (let i = 0; i < 2; i++) await this.#backUp();
+    await this.#write();
   }
 
   async step(): Promise<void> {
-    await this.#write();
     const roll = this.#random.unit();
     if (roll < 0.15) await this.#backUp();
     else if (roll < 0.25) await this.#loseDisk(this.#pick(this.#members));
     else if (roll < 0.35) await this.#loseAllDisks();
     else await this.#restore();
     await this.#check(this.#members);
+    // As in etcd, the hash at a compacted revision differs on a member that got a snapshot.
+    await this.#write();
     await this.#rig.cluster.compareHashes();
   }
 
