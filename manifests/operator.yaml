@@ -130,6 +130,7 @@ rules:
       - get
       - create
       - patch
+      - delete
   - apiGroups:
       - cert-manager.io
     resources:

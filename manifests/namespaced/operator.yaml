@@ -153,6 +153,7 @@ rules:
       - get
       - create
       - patch
+      - delete
   - apiGroups:
       - cert-manager.io
     resources:

@@ -10,6 +10,7 @@ import { canonicalJson } from '../api/hash.ts';
 import { type EventText, normal, warning } from '../model/action.ts';
 import type { ClusterKey, MemberEndpoint } from '../model/observed.ts';
 import type { KnownUser, UserAct, UserSecrets, UserStep } from '../model/users.ts';
+import { withCompleteSpec } from '../reconcile/lifecycle/complete-spec.ts';
 import { hasPassword, keepSecret } from '../reconcile/users/credentials.ts';
 import { accountOf, judgeUser, planUser, unavailable } from '../reconcile/users/plan.ts';
 import { hasTenancy } from '../reconcile/users/tenancy.ts';
@@ -74,7 +75,8 @@ export async function runUserRound(
 ): Promise<RoundResult> {
   const { users: all, ...seen } = ports.users.observe(key);
   if (all.length === 0) return { kind: 'gone' };
-  const objects = ports.kube.observe(key);
+  const stored = ports.kube.observe(key);
+  const objects = stored && withCompleteSpec(stored);
   const endpoints = objects === undefined ? [] : endpointsOf(objects);
   let acts = 0;
   const authenticated = findCondition(seen.cluster?.status?.conditions, 'Authenticated');
@@ -82,7 +84,11 @@ export async function runUserRound(
   let failure: { readonly action: string; readonly cause: unknown } | undefined;
   for (const user of all) {
     if (signals.stopping.aborted) return { kind: 'stopped', acts };
-    const work = { known: { ...seen, user, all }, endpoints, signals };
+    const work = {
+      known: { ...seen, ...(objects && { cluster: objects.cluster }), user, all },
+      endpoints,
+      signals,
+    };
     try {
       const done = await reconcileUser(ports, work);
       acts += done;

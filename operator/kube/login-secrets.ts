@@ -10,7 +10,7 @@ import type { ObservedLogin } from '../model/auth.ts';
 import { recordAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
-import { orphanhoodOf } from './name-holder.ts';
+import { type Owners, ownersOf } from './name-holder.ts';
 import {
   ageFor,
   ownerUidOf,
@@ -26,12 +26,11 @@ export interface Login {
   readonly password: string;
 }
 
-interface Known {
+interface Known extends Owners {
   readonly ownerUid: string | undefined;
   /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
-  readonly isOrphan?: true;
 }
 
 type LoginAct = KubeAct & { readonly kind: 'createLogin' };
@@ -125,7 +124,7 @@ function decodeLogin(raw: unknown, user: string): Known {
   const [name, password = ''] = ['username', 'password'].map((key) => secretText(data, key));
   const problem = problemWithLogin({ name, password }, user);
   const found = problem === undefined ? { login: { user, password } } : { problem };
-  return { ownerUid: ownerUidOf(raw), ...found, ...orphanhoodOf(raw) };
+  return { ownerUid: ownerUidOf(raw), ...found, ...ownersOf(raw) };
 }
 
 export function problemWithLogin(

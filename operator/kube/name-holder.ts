@@ -43,10 +43,19 @@ export function isOrphanOf(found: Json, cluster: string): boolean {
   return controllerOf(found) === undefined && marks.every((key) => labels[key] === ours[key]);
 }
 
-/** The fact for the planner that a Secret is an operator's, and has lost its owner. */
-export function orphanhoodOf(raw: unknown): { readonly isOrphan?: true } {
+export interface Owners {
+  readonly isOrphan?: true;
+  readonly claimUids?: readonly string[];
+}
+
+/** Whether a Secret is an operator's and has lost its cluster, and the claims that co-own it. */
+export function ownersOf(raw: unknown): Owners {
   const cluster = textAt(recordAt(raw, 'metadata', 'labels'), LABEL_CLUSTER);
-  return cluster !== undefined && isOrphanOf(recordAt(raw), cluster) ? { isOrphan: true } : {};
+  const claimUids = listAt(recordAt(raw, 'metadata'), 'ownerReferences')
+    .filter(({ kind }) => kind === 'PersistentVolumeClaim')
+    .map(({ uid }) => String(uid));
+  const isOrphan = cluster !== undefined && isOrphanOf(recordAt(raw), cluster);
+  return { ...(isOrphan && { isOrphan }), ...(claimUids.length > 0 && { claimUids }) };
 }
 
 /** An error that names the object's owner. It is not a conflict, since a retry would not help. */

@@ -14,6 +14,7 @@ import { isOrphanOf } from './name-holder.ts';
 import type { ObjectStore } from './object-store.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import { RESOURCES } from './resource.ts';
+import { ownerUidOf } from './secret-reader.ts';
 
 const PLACES = {
   Pod: { apiVersion: 'v1', plural: 'pods' },
@@ -24,7 +25,7 @@ const PLACES = {
 export async function adoptObject(
   { api, caches }: ObjectStore,
   { metadata: owner }: EtcdCluster,
-  { objectKind, name }: KubeAct & { readonly kind: 'adoptObject' },
+  { objectKind, name, claims = [] }: KubeAct & { readonly kind: 'adoptObject' },
   signal: AbortSignal,
 ): Promise<void> {
   const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name };
@@ -33,7 +34,7 @@ export async function adoptObject(
     if (error instanceof KubeError && error.isNotFound) return {};
     throw error;
   });
-  if (!isOrphanOf(found, owner.name)) return;
+  if (!isOrphanOf(found, owner.name) && ownerUidOf(found) !== owner.uid) return;
   const seen = recordAt(found, 'metadata');
   const reference = {
     apiVersion: API_VERSION,
@@ -43,9 +44,14 @@ export async function adoptObject(
     controller: true,
     blockOwnerDeletion: true,
   };
+  const before = listAt(seen, 'ownerReferences');
+  const keepers = claims.map((it) => ({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...it }));
+  const added = [reference, ...keepers].filter(
+    ({ uid }) => !before.some((it) => it['uid'] === uid),
+  );
   const metadata = {
     resourceVersion: seen['resourceVersion'],
-    ownerReferences: [...listAt(seen, 'ownerReferences'), reference],
+    ownerReferences: [...before, ...added],
     ...(objectKind === 'Pod' ? { labels: { [LABEL_CLUSTER_UID]: owner.uid } } : {}),
   };
   const answer = await api.patch(place, { metadata }, signal);

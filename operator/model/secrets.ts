@@ -24,8 +24,10 @@ export type ObservedSecret =
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
-      /** An operator wrote it, and it has no owner. */
+      /** An operator wrote it, and no cluster owns it. */
       readonly isOrphan?: true;
+      /** The claims that co-own it. */
+      readonly claimUids?: readonly string[];
       /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
       /** Fingerprint of its template, if the operator issued it. */

@@ -230,10 +230,14 @@ const NEEDS: Readonly<Record<ActionKind, readonly string[]>> = {
     (verb) => `cert-manager.io/certificates ${verb}`,
   ),
   deleteBudget: ['policy/poddisruptionbudgets delete', 'policy/poddisruptionbudgets get'],
-  adoptObject: ['/pods', '/secrets', 'cert-manager.io/certificates'].flatMap((resource) => [
-    `${resource} get`,
-    `${resource} patch`,
-  ]),
+  adoptObject: [
+    ...['/pods', '/secrets', 'cert-manager.io/certificates'].flatMap((resource) => [
+      `${resource} get`,
+      `${resource} patch`,
+    ]),
+    // OwnerReferencesPermissionEnforcement asks for it.
+    '/secrets delete',
+  ],
   memberAdd: [],
   memberPromote: [],
   memberRemove: [],

@@ -80,9 +80,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
 {{- if .Values.rbac.secrets }}
+{{- /* With OwnerReferencesPermissionEnforcement, as on OpenShift, adding an owner needs the verb delete. */}}
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 - apiGroups: [cert-manager.io]
   resources: [certificates]
   verbs: [get, create, patch]

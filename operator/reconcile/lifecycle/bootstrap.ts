@@ -12,12 +12,13 @@ import { awaitBackup, awaitRestored, noteRestored } from '../backups/restore.ts'
 import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { awaitLogin, awaitRoot } from '../users/auth.ts';
-import { removeFormerUsers } from '../users/former-users.ts';
+import { removeFormerUsers, startsFromEarlierData } from '../users/former-users.ts';
 import { originsOf } from '../view/identity.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 import { adoptSecrets, adoptVolumes, awaitAdopted } from './kept-volumes.ts';
+import { asksData } from './running-schemes.ts';
 
 export function bootstrapCluster(view: ClusterView): Step | undefined {
   if (view.clusterId !== undefined) return undefined;
@@ -58,6 +59,9 @@ function latchClusterId(view: ClusterView): Step | undefined {
   if (view.unknownMembers.length > 0 && originsOf(view.observed).size === 0) return undefined;
   const unready = awaitRestored(view) ?? removeFormerUsers(view);
   if (unready !== undefined) return unready;
+  const isUnasked = asksData(view.cluster) && view.observed.auth?.kind !== 'known';
+  if (isUnasked && startsFromEarlierData(view.observed))
+    return { actions: [], reason: 'Creating', message: 'asking whether the data has users' };
   const { actions, latches } = noteRestored(view);
   return {
     actions,
