@@ -7,9 +7,8 @@ import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { SURFACES } from '../api/tls.ts';
 import { isOurRepository } from '../api/versions.ts';
-import { type Json, recordAt } from '../kube/decode.ts';
+import { recordAt } from '../kube/decode.ts';
 import { type LostField, lostFields, PREVIOUS_RELEASE } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
@@ -46,15 +45,13 @@ export const rollBackCommand: Command = command(
     // Older operators replace members that they cannot start, and delete their volumes.
     if (release !== PREVIOUS_RELEASE) {
       throw badArgs(
-        `--to needs ${PREVIOUS_RELEASE}, the release of etcd-ts before ${RELEASE}; to go further back, restore a backup`,
+        `--to needs ${PREVIOUS_RELEASE}, the previous release of etcd-ts; to go further back, restore a backup`,
       );
     }
     const cluster = await findCluster(workplace, args[0]);
     const { name } = cluster.metadata;
     const { repository = DEFAULTS.repository } = cluster.spec.image ?? {};
-    const tls = missingSources(cluster);
     if (!isOurRepository(repository)) {
-      if (tls) await workplace.patch(workplace.own(`etcdclusters/${name}`), { spec: { tls } });
       return writeOut(`${name} keeps its members: ${repository} is not an image named etcd-ts\n`);
     }
     const [tag, digest] = [`v${release}`, flags.text('digest')];
@@ -71,7 +68,7 @@ export const rollBackCommand: Command = command(
     const rolled = await roll(
       workplace,
       cluster,
-      { image: { tag, digest: digest || null }, ...(tls && { tls }) },
+      { image: { tag, digest: digest || null } },
       flags,
     );
     if (!flags.bool('wait')) return;
@@ -82,16 +79,6 @@ export const rollBackCommand: Command = command(
     writeOut(`all members of ${name} run ${image}\n`);
   },
 );
-
-/** The previous release requires a source of certificates even for a disabled port. */
-function missingSources({ spec }: EtcdCluster): Json | undefined {
-  const bare = SURFACES.filter((port) => {
-    const { enabled, auto, secretRef, certManager } = spec.tls?.[port] ?? {};
-    return enabled === false && (auto ?? secretRef ?? certManager) === undefined;
-  });
-  const tls = Object.fromEntries(bare.map((port) => [port, { auto: true }]));
-  return bare.length === 0 ? undefined : tls;
-}
 
 function whyNotManaged({ spec, status }: EtcdCluster): string | undefined {
   if (spec.paused === true) return 'it is paused';
