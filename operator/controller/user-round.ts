@@ -14,7 +14,7 @@ import { withCompleteSpec } from '../reconcile/lifecycle/complete-spec.ts';
 import { hasPassword, keepSecret } from '../reconcile/users/credentials.ts';
 import { accountOf, judgeUser, planUser, unavailable } from '../reconcile/users/plan.ts';
 import { hasTenancy } from '../reconcile/users/tenancy.ts';
-import { problemWithTls } from '../reconcile/users/user-certificate.ts';
+import { hasIssuerChanged, problemWithTls } from '../reconcile/users/user-certificate.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   KUBE_ACTION_DEADLINE_MS,
@@ -160,7 +160,11 @@ async function carryOut(ports: UserRoundPorts, work: Work, step: UserStep): Prom
  */
 function stateOf(seen: KnownUser & UserSecrets, nowMs: number): string {
   const { cluster, secret, given } = seen;
-  const work = [keepSecret(seen, nowMs).length, problemWithTls(seen, nowMs)];
+  const work = [
+    keepSecret(seen, nowMs).length,
+    problemWithTls(seen, nowMs),
+    hasIssuerChanged(seen, nowMs),
+  ];
   return JSON.stringify([cluster?.status?.clusterID, secret, given, work]);
 }
 

@@ -78,6 +78,9 @@ export class ClusterObjects {
       ({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] === RESTORE_COMPONENT,
     );
     const checkPod = pods.find(({ metadata }) => metadata.name === checkPodName(name));
+    const users = caches.EtcdUser.ofCluster(namespace, name).filter(
+      ({ metadata }) => metadata.deletionTimestamp === undefined,
+    );
     const takeover = { agentImage: this.#agentImage, checkPod, services: [] };
     return {
       ...withValidSpec(cluster),
@@ -98,9 +101,10 @@ export class ClusterObjects {
       secrets: new Map(),
       logins: new Map(),
       ...this.#observeRestoring(cluster),
-      usernames: caches.EtcdUser.ofCluster(namespace, name)
-        .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-        .map(usernameOf),
+      usernames: users.map(usernameOf),
+      hasIssuerChanged: users.some(
+        ({ status }) => status?.conditions?.[0]?.reason === 'IssuerChanged',
+      ),
       backups: caches.EtcdBackup.ofCluster(namespace, name),
       schedules: caches.EtcdBackupSchedule.ofCluster(namespace, name),
       clusterDomain: this.#clusterDomain,

@@ -28,7 +28,7 @@ import { problemWithExtras } from './extra-keys.ts';
 import { callsToRemove } from './former-users.ts';
 import { overlap, permissionsOf } from './permissions.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
-import { problemWithTls } from './user-certificate.ts';
+import { hasIssuerChanged, problemWithTls } from './user-certificate.ts';
 
 /** The calls that change what a user may do, and need no password. */
 const RIGHTS: readonly AuthCall['call'][] = [
@@ -181,6 +181,8 @@ function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
 }
 
 function verdictAtRest(seen: ObservedUser, isRecorded: boolean, nowMs: number): Verdict {
+  if (hasIssuerChanged(seen, nowMs))
+    return { reason: 'IssuerChanged', message: "waiting until members trust the issuer's new CA" };
   const flaw = problemWithTls(seen, nowMs);
   if (flaw !== undefined) return { reason: 'CertificateMissing', message: flaw };
   if (hasTenancy(seen.user) && seen.account.tenancy === undefined) {

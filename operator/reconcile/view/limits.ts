@@ -215,3 +215,9 @@ export const OLD_CLIENTS_WAIT_MS_MAX: number = 28 * 86_400_000;
 
 /** That wait also ends this long before the old CA or the members' old certificate expires. */
 export const OLD_CLIENTS_MARGIN_MS = 3_600_000;
+
+/** An issuer whose CA is due for renewal is asked this often, since it may charge for each time. */
+export const ISSUER_ASKED_MS = 86_400_000;
+
+/** The same on the CA's last day and after it, and while an EtcdUser waits for the new CA. */
+export const ISSUER_URGED_MS = 3_600_000;
