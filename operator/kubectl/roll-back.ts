@@ -8,7 +8,7 @@ import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { isOurRepository } from '../api/versions.ts';
-import { recordAt } from '../kube/decode.ts';
+import { type Json, recordAt } from '../kube/decode.ts';
 import { type LostField, lostFields, PREVIOUS_RELEASE } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
@@ -97,13 +97,19 @@ async function findLostFields(
     const all = await workplace.list(workplace.own(`${kind.toLowerCase()}s`)).catch(() => []);
     return all
       .filter((each) => recordAt(each, ...path)['clusterName'] === cluster.metadata.name)
-      .flatMap((each) => lostFields(kind, each));
+      .flatMap((each) => [...lostFields(kind, each), ...lostSuffix(each)]);
   };
   return [
     ...lostFields('EtcdCluster', { ...cluster }),
     ...(await lostOf('EtcdBackupSchedule', 'spec', 'backup')),
     ...(await lostOf('EtcdUser', 'spec')),
   ];
+}
+
+function lostSuffix(user: Json): readonly LostField[] {
+  if (!String(recordAt(user, 'status')['username']).includes('~')) return [];
+  const harm = 'would admit the certificate of a deleted one of its name. Use another name';
+  return [{ place: `the EtcdUser ${recordAt(user, 'metadata')['name']}`, harm }];
 }
 
 function whyFieldsTooNew(lost: readonly LostField[]): string | undefined {

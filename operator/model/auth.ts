@@ -52,6 +52,8 @@ export interface SeenAccount {
   readonly permissions?: readonly Permission[];
   /** Whether the role of `userMarkOf` exists; undefined for administrators. */
   readonly isMarked?: boolean;
+  /** The roles that begin with RETIRED_PREFIX; read only if there is no such user. */
+  readonly retired?: readonly string[];
 }
 
 /** The users that the data marks as managed for an EtcdUser. */

@@ -13,6 +13,7 @@ import {
   usernameOf,
   userSecretName,
   validateUser,
+  wantedUsername,
 } from '../../api/etcd-user.ts';
 import type { EtcdUserStatus } from '../../api/gen/etcd-user.ts';
 import { isTakingOver } from '../../api/takeover.ts';
@@ -21,12 +22,13 @@ import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/users.ts';
-import { CONDITION_AGE_MS_MAX } from '../view/limits.ts';
+import { CONDITION_AGE_MS_MAX, DELETED_TOGETHER_MS } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { hasPassword, keepSecret, problemWithSecret, type Verdict } from './credentials.ts';
 import { problemWithExtras } from './extra-keys.ts';
 import { callsToRemove } from './former-users.ts';
 import { overlap, permissionsOf } from './permissions.ts';
+import { callsToRetire, chooseUsername, namedUntil } from './retired-names.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 import { hasIssuerChanged, problemWithTls } from './user-certificate.ts';
 
@@ -43,7 +45,7 @@ const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created'
 export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined {
   const { user } = known;
   const { metadata } = user;
-  if (metadata.deletionTimestamp !== undefined) return leave(known);
+  if (metadata.deletionTimestamp !== undefined) return leave(known, nowMs);
   const trouble = problemWith(known, nowMs);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   if (metadata.finalizers?.includes(USER_FINALIZER) === true) return undefined;
@@ -63,8 +65,13 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   // Recorded just before the first change, so that an EtcdUser deletes only the user created for
   // it.
   if (!isRecorded) {
-    const recorded = { username, secretName: userSecretName(user) };
-    return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
+    const chosen = chooseUsername(seen, nowMs);
+    if ('reason' in chosen) return { acts: [], status: statusOf(user, chosen, nowMs) };
+    const recorded = { username: chosen.username, secretName: userSecretName(user) };
+    return {
+      acts: chosen.calls.map(actOf),
+      status: { ...statusOf(user, PENDING, nowMs), ...recorded },
+    };
   }
   const wanted = permissionsOf(user.spec.permissions ?? []);
   const tenancy = planTenancy(seen);
@@ -92,9 +99,15 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const isUsed = secret.kind === 'present' && secret.isOwn && seen.server !== undefined;
   const expires = isUsed ? secret.certificate?.notAfterMs : undefined;
   const { expires: _, ...status } = statusOf(user, trouble ?? verdict, nowMs);
+  const until = namedUntil(seen);
   return {
     acts: [...markUser(seen, changes).map(actOf), ...acts],
-    status: { ...status, ...tenancy.status, ...(expires && { expires: formatTime(expires) }) },
+    status: {
+      ...status,
+      ...tenancy.status,
+      ...(expires && { expires: formatTime(expires) }),
+      ...(until && { namedUntil: until }),
+    },
   };
 }
 
@@ -171,11 +184,11 @@ function adviceFor(cluster: EtcdCluster): string {
 
 /** The EtcdUser that holds the username keeps it. If none does, the oldest gets it. */
 function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
-  const username = usernameOf(user);
+  const username = wantedUsername(user);
   const rank = ({ metadata, status }: EtcdUser): string =>
-    `${status?.username === username ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
+    `${status?.username === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
   const [first = user] = all
-    .filter((each) => usernameOf(each) === username)
+    .filter((each) => wantedUsername(each) === username)
     .sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
   return first.metadata.name;
 }
@@ -198,14 +211,19 @@ function verdictAtRest(seen: ObservedUser, isRecorded: boolean, nowMs: number): 
 }
 
 /** Like Kamaji, deletes the user and its role first, then its keys, once they cannot be written. */
-function leave({ user, cluster, all }: KnownUser): UserStep {
+function leave({ user, cluster, all }: KnownUser, nowMs: number): UserStep {
   const { metadata, spec, status = {} } = user;
   if (metadata.finalizers?.includes(USER_FINALIZER) !== true) return { acts: [], status };
   const isClusterGone = cluster === undefined || cluster.metadata.deletionTimestamp !== undefined;
   const username = status.username;
   const calls: AuthCall[] = [];
   if (username !== undefined && !isClusterGone) {
-    calls.push(...callsToRemove(username));
+    const retiring = callsToRetire(user);
+    // A user that is deleted together with its cluster keeps its name, whichever goes first.
+    const ageMs = Math.abs(nowMs - (parseTime(metadata.deletionTimestamp) ?? 0));
+    if (retiring.length > 0 && ageMs < DELETED_TOGETHER_MS)
+      return { acts: [actOf({ call: 'userDelete', user: username })], status };
+    calls.push(...retiring, ...callsToRemove(username));
     calls.push(...releaseQuotas({ user, all }));
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
   }

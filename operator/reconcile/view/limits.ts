@@ -221,3 +221,6 @@ export const ISSUER_ASKED_MS = 86_400_000;
 
 /** The same on the CA's last day and after it, and while an EtcdUser waits for the new CA. */
 export const ISSUER_URGED_MS = 3_600_000;
+
+/** kubectl and Helm delete the objects of one manifest within this time of each other. */
+export const DELETED_TOGETHER_MS = 3_000;

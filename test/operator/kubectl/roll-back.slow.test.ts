@@ -41,3 +41,15 @@ it.each([
   const result = await rig.run(`roll-back main --to=v${PREVIOUS_RELEASE} --try-image=false`);
   expect([result.code, rig.cluster.spec.image.tag]).toEqual([code, `v${PREVIOUS_RELEASE}`]);
 });
+
+it('a rollback is refused while a user has the name of a deleted one', async () => {
+  rig.put(STATUS);
+  rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers', {
+    kind: 'EtcdUser',
+    metadata: { name: 'shop' },
+    spec: { clusterName: 'main' },
+    status: { username: 'shop~2' },
+  });
+  const { code, errors } = await rig.run(`roll-back main ${TO} --try-image=false`);
+  expect([code, errors]).toEqual([1, expect.stringContaining('remove the EtcdUser shop')]);
+});

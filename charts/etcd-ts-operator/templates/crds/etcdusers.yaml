@@ -310,8 +310,14 @@ spec:
                   format: int64
                 username:
                   type: string
-                  description: Name of the user in etcd.
+                  description: >-
+                    Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a
+                    certificate for its name.
                   maxLength: 253
+                namedUntil:
+                  type: string
+                  description: End of the last certificate that names the user.
+                  maxLength: 32
                 secretName:
                   type: string
                   description: Secret with its credentials.
