@@ -212,8 +212,12 @@ export function reconcile(
   if (observed === undefined) return undefined;
   const result = plan(observed, world.operatorMs);
   checkPlan(world, observed, result);
-  const { unhealthyAfterMs } = resolveSpec(observed.cluster.spec);
-  world.patience.check(world.api.members, result, { nowMs: world.operatorMs, unhealthyAfterMs });
+  const { unhealthyAfterMs, storage } = resolveSpec(observed.cluster.spec);
+  world.patience.check(world.api, result, {
+    nowMs: world.operatorMs,
+    unhealthyAfterMs,
+    hasClaims: storage.medium === 'Disk',
+  });
   const spec = world.api.cluster?.spec;
   const done = execute(world, { plan: result, seen: observed.cluster }, options.interference);
   for (const line of done.trace) note(trace, world, line);

@@ -224,3 +224,6 @@ export const ISSUER_URGED_MS = 3_600_000;
 
 /** kubectl and Helm delete the objects of one manifest within this time of each other. */
 export const DELETED_TOGETHER_MS = 3_000;
+
+/** A member without its claim and its Pod cannot recover, unless a tool restores the claim now. */
+export const GONE_WAIT_MS = 30_000;
