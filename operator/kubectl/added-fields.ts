@@ -8,7 +8,9 @@ export const PREVIOUS_RELEASE = '0.8.0';
  * The fields that this release added, each with the harm that its loss would do. A field has none
  * if it affects neither access nor stored data. test/release/added-fields.test.ts checks the list.
  */
-export const ADDED_FIELDS: Readonly<Record<string, string | undefined>> = {};
+export const ADDED_FIELDS: Readonly<Record<string, string | undefined>> = {
+  'EtcdCluster.spec.service.trafficDistribution': undefined,
+};
 
 export interface LostField {
   /** The field and its object, such as `spec.audit of the EtcdCluster main`. */

@@ -391,6 +391,8 @@ export interface EtcdClusterSpec {
     readonly loadBalancerSourceRanges?: readonly string[];
     /** Local preserves client addresses and only uses nodes with a member (default: Cluster). */
     readonly externalTrafficPolicy?: 'Cluster' | 'Local';
+    /** Prefers members near the client. Needs Kubernetes 1.31. */
+    readonly trafficDistribution?: 'PreferClose' | 'PreferSameZone' | 'PreferSameNode';
     /** Additional ports, like those of sidecars. The port client (2379) always exists. */
     readonly ports?: readonly {
       /** Name. */

@@ -13,6 +13,7 @@ const ENDPOINT = {
   endpoints: 'http://main-client.db.svc:2379',
   host: 'main-client.db.svc',
   port: '2379',
+  hostPort: 'main-client.db.svc:2379',
 };
 const FILES = [
   { name: 'client.crt', from: 'tls.crt' },
@@ -55,7 +56,7 @@ it('completes a Secret of an earlier release in one write, and keeps its passwor
   bench.edit('ada-etcd', { username: 'ada', password: 'hush' }, OF_USER);
   expect(await bench.reconcile()).toEqual(['CertificateIssued', 'UserReady']);
   expect(Object.keys(bench.stored()).sort().join()).toBe(
-    'ca.crt,endpoints,host,password,port,tls.crt,tls.key,username',
+    'ca.crt,endpoints,host,hostPort,password,port,tls.crt,tls.key,username',
   );
   expect(bench.stored()).toMatchObject({
     password: 'hush',
@@ -218,4 +219,10 @@ it.each([
 ])('refuses the secretKeys %j', (secretKeys) => {
   const problems = validateUser(bench.userOf({ secretKeys }));
   expect(problems).toMatchObject([{ path: expect.stringMatching(/secretKeys/) }]);
+});
+
+it('a copy keeps the name hostPort', async () => {
+  const spec = { secretKeys: [{ name: 'hostPort', from: 'port' }] };
+  expect((await bench.reconcile(spec)).at(-1)).toBe('UserReady');
+  expect(bench.stored().hostPort).toBe('2379');
 });

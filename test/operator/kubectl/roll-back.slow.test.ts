@@ -53,3 +53,13 @@ it('a rollback is refused while a user has the name of a deleted one', async () 
   const { code, errors } = await rig.run(`roll-back main ${TO} --try-image=false`);
   expect([code, errors]).toEqual([1, expect.stringContaining('remove the EtcdUser shop')]);
 });
+
+it('names the harmless fields that are dropped', async () => {
+  rig.put(STATUS, { service: { trafficDistribution: 'PreferClose' } });
+  rig.api.objects.delete('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers/shop');
+  const { code, lines } = await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
+  expect([code, lines.filter((line) => line.includes('will drop'))]).toEqual([
+    0,
+    [expect.stringContaining('spec.service.trafficDistribution of the EtcdCluster main')],
+  ]);
+});

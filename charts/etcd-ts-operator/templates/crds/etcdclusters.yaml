@@ -7118,6 +7118,13 @@ spec:
                       enum:
                         - Cluster
                         - Local
+                    trafficDistribution:
+                      type: string
+                      description: Prefers members near the client. Needs Kubernetes 1.31.
+                      enum:
+                        - PreferClose
+                        - PreferSameZone
+                        - PreferSameNode
                     ports:
                       type: array
                       description: >-

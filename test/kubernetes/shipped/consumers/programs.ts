@@ -34,11 +34,11 @@ export async function runCoreDns(space: Workspace): Promise<string> {
   await space.rig.loadImage(await corednsImage());
   await createUser(space, 'coredns');
   const [plugin] = /^etcd \{.*?^\}/ms.exec(read(PAGE));
-  const secretKeyRef = { name: 'coredns-etcd', key: 'endpoints' };
+  const [{ env }] = load(block(PAGE, 'volumeMounts').text).spec.containers;
   const container = {
     image: COREDNS_IMAGE,
     command: ['coredns', '-conf', '/config/file'],
-    env: [{ name: 'ETCD_ENDPOINTS', valueFrom: { secretKeyRef } }],
+    env,
   };
   const start = () => startPod(space, 'coredns', container, `.:${DNS_PORT} {\n${plugin}\n}\n`);
   let address = await start();
