@@ -165,7 +165,7 @@ describe('values', () => {
     const strategy = (values: Values): unknown =>
       at(find(render(values), 'Deployment'), 'spec', 'strategy');
     expect(strategy({ leaderElection: { enabled: false } })).toEqual({ type: 'Recreate' });
-    expect(strategy({})).toBeUndefined();
+    expect(strategy({})).toMatchObject({ type: 'RollingUpdate' });
   });
 
   it('warn of what loses data', () => {
