@@ -23,8 +23,9 @@ import { asksData } from './running-schemes.ts';
 export function bootstrapCluster(view: ClusterView): Step | undefined {
   if (view.clusterId !== undefined) return undefined;
   return (
-    latchClusterId(view) ??
+    // A cluster with an ID adopts nothing, and a majority of the volumes may serve already.
     adoptVolumes(view) ??
+    latchClusterId(view) ??
     awaitSecrets(view) ??
     awaitBackup(view) ??
     createSeed(view) ??
