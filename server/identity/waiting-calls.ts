@@ -28,6 +28,7 @@ export interface WaitingCall {
 }
 
 interface TimedCall extends WaitingCall {
+  readonly addedMs: number;
   readonly startMs: number;
   readonly endMs: number;
 }
@@ -36,6 +37,7 @@ interface TimedCall extends WaitingCall {
 export type CatchUp = (done: (isCaughtUp: boolean) => void) => void;
 
 export class WaitingCalls {
+  /** 0 while the member cannot judge any token. */
   readonly #appliedIndex: () => number;
   readonly #scheduler: Scheduler;
   readonly #nowMs: () => number;
@@ -68,7 +70,12 @@ export class WaitingCalls {
       return false;
     this.#bytes.add(call.owner, call.heldBytes);
     const nowMs = this.#nowMs();
-    this.#calls.push({ ...call, startMs: nowMs + delayMs, endMs: nowMs + WAITING_MS_MAX });
+    this.#calls.push({
+      ...call,
+      addedMs: nowMs,
+      startMs: nowMs + delayMs,
+      endMs: nowMs + WAITING_MS_MAX,
+    });
     this.#cancel ??= this.#scheduler.every(WAITING_CHECK_MS, () => this.#check());
     return true;
   }
@@ -76,16 +83,19 @@ export class WaitingCalls {
   #check(): void {
     const applied = this.#appliedIndex();
     const nowMs = this.#nowMs();
-    if (!this.#isCatchingUp && this.#calls.some(({ stream, endMs }) => stream && endMs <= nowMs)) {
+    // After a restore, a token has an index that the log may never reach.
+    const isKnown = ({ index, addedMs }: TimedCall): boolean =>
+      index <= applied || (applied > 0 && addedMs < this.#caughtUpMs);
+    if (!this.#isCatchingUp && applied > 0 && !this.#calls.every(isKnown)) {
       this.#isCatchingUp = true;
       this.#catchUp((isCaughtUp) => {
         this.#isCatchingUp = false;
         if (isCaughtUp) this.#caughtUpMs = nowMs;
       });
     }
-    const isDue = ({ index, startMs, endMs, stream }: TimedCall): boolean =>
-      (index <= applied && startMs <= nowMs) ||
-      endMs <= (stream?.finished === false ? this.#caughtUpMs : nowMs);
+    const isDue = (call: TimedCall): boolean =>
+      (isKnown(call) && call.startMs <= nowMs) ||
+      (call.endMs <= nowMs && call.stream?.finished !== false);
     const due = this.#calls.filter(isDue);
     if (due.length === 0) return;
     this.#calls = this.#calls.filter((call) => !isDue(call));

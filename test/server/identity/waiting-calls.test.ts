@@ -36,6 +36,7 @@ function open(): World {
 
 it('go on once the entry is applied', () => {
   const world = open();
+  world.isBehind = true;
   expect(world.add(5)).toBe(false);
   expect([world.add(6), world.add(8)]).toEqual([true, true]);
   world.time.advance(100);
@@ -49,8 +50,25 @@ it('go on once the entry is applied', () => {
   expect(world.time.timerCount).toBe(0);
 });
 
+it('go on once the member has caught up, unless it still lacks the tokens of its peers', () => {
+  const world = open();
+  world.applied = 0;
+  world.add(1000);
+  world.time.advance(1000);
+  expect(world.told).toEqual([]);
+  world.applied = 5;
+  world.time.advance(50);
+  // This login may be newer than the read index that is under way.
+  world.add(2000);
+  world.time.advance(100);
+  expect(world.told).toEqual([1000]);
+  world.time.advance(100);
+  expect(world.told).toEqual([1000, 2000]);
+});
+
 it('go on after the longest wait', () => {
   const world = open();
+  world.isBehind = true;
   world.add(2 ** 60);
   world.time.advance(WAITING_MS_MAX - 100);
   expect(world.told).toEqual([]);
