@@ -79,9 +79,13 @@ describe('a single member', () => {
   it('ends tokens that expire while it is down, and starts with a damaged journal', () =>
     TestCluster.run({ size: 1, users, args: shortLived }, async (cluster) => {
       const a = cluster.member('a');
+      // The journal counts only if the store on disk has authentication on.
+      await a.stop();
+      await cluster.restart(a);
       const ann = await login(a, 'ann');
+      // The first record may be that of the log's login, with the mark "?" and no known age.
       await retried('the journal', async () =>
-        expect(readFileSync(journalOf(a), 'utf8')).toContain('"ann"'),
+        expect(readFileSync(journalOf(a), 'utf8')).toMatch(/"ann","[^?]/),
       );
       await a.kill();
       await delay(TTL_MS);
