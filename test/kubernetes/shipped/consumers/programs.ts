@@ -1,6 +1,6 @@
 // The page "Connect a program" with the real CoreDNS and Patroni. Each has only the Secret of its
-// EtcdUser, on the README's cluster, and works through a replacement, a renewal, a roll and a
-// deletion of the cluster. CoreDNS also works through a restore.
+// EtcdUser, on the README's cluster, and works through a replacement, a renewal, a roll, a
+// deletion of the cluster and a restore.
 
 import { deepStrictEqual, doesNotMatch, match, notStrictEqual, strictEqual } from 'node:assert';
 import { Resolver } from 'node:dns/promises';
@@ -59,9 +59,7 @@ export async function runCoreDns(space: Workspace): Promise<string> {
   await replaceLeader(space);
   await resolvesNewRecord();
   await comeBack(space, fromVolumes, resolvesNewRecord);
-  const s3 = await space.s3({ bucket: 'etcd-backups' });
-  await space.backUp('last', { clusterName: 'main', bucket: { s3 } });
-  await comeBack(space, fromBackup, resolvesNewRecord);
+  await restore(space, resolvesNewRecord);
 
   const { 'tls.crt': first } = await readSecret(space, 'coredns-etcd');
   await space.shell(command('etcd-ts.io/renew', 'coredns'));
@@ -103,6 +101,7 @@ export async function runPatroni(space: Workspace): Promise<string> {
     await leadsAndWrites();
     doesNotMatch(await space.kubectl('logs', 'patroni'), /demot/i);
     await comeBack(space, fromVolumes, leadsAndWrites);
+    await restore(space, leadsAndWrites);
   } catch (cause) {
     throw new Error(`${cause}\n${await space.kubectl('logs', 'patroni', '--tail=80')}`, { cause });
   }
@@ -184,6 +183,12 @@ async function comeBack(
   await space.condition('EtcdCluster', 'main', 'Authenticated');
   strictEqual(await authority(), before);
   await until('the program works again', () => works().then(() => true), STEP_MS);
+}
+
+async function restore(space: Workspace, works: () => Promise<void>): Promise<void> {
+  const s3 = await space.s3({ bucket: 'etcd-backups' });
+  await space.backUp('last', { clusterName: 'main', bucket: { s3 } });
+  await comeBack(space, fromBackup, works);
 }
 
 function fromVolumes(space: Workspace): Promise<string> {
