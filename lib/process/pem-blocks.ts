@@ -10,12 +10,15 @@ export interface PemBlock {
 
 /** `cat` joins files that lack their last line feed. Only encrypted keys have dashes inside. */
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[^-]*(?:-(?!-)[^-]*)*-----END \1-----/g;
+/** An old key that is commented out. */
+const COMMENTED_MARKER = /^#+ ?-----(?:BEGIN|END) [A-Z0-9 ]*KEY-----/gm;
 const MARKER = /-----BEGIN|-----END/;
 /** The identifier of an attribute of a name in DER, and dashes in UTF-16. */
 const OTHER_ENCODINGS = ['\x06\x03U', '-\0-\0'];
 
 /** Empty if the text is not PEM. Throws if it has a block that would be lost. Comments are fine. */
-export function pemBlocks(text: string): readonly PemBlock[] {
+export function pemBlocks(file: string): readonly PemBlock[] {
+  const text = file.replace(COMMENTED_MARKER, '');
   const blocks: PemBlock[] = [];
   let end = 0;
   for (const { 0: block, 1: label = '', index } of text.matchAll(BLOCK)) {

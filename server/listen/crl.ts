@@ -48,10 +48,17 @@ export function parseLists(file: Uint8Array): RevokedSerials {
 
 /**
  * Two CAs may use the same serial, so a CA's own lists decide. etcd: without one, a serial is
- * revoked whoever lists it.
+ * revoked whoever lists it. That holds only for a leaf here, or one list could revoke its own CA.
  */
-export function isRevoked(revoked: RevokedSerials, { issuer, serial }: CertificateId): boolean {
-  return revoked.get(issuer)?.has(serial) ?? revoked.values().some((list) => list.has(serial));
+export function isRevoked(
+  revoked: RevokedSerials,
+  { issuer, serial }: CertificateId,
+  isLeaf: boolean,
+): boolean {
+  return (
+    revoked.get(issuer)?.has(serial) ??
+    (isLeaf && revoked.values().some((list) => list.has(serial)))
+  );
 }
 
 export function idOf({ raw, serialNumber }: PeerCertificate): CertificateId {

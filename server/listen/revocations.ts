@@ -102,7 +102,7 @@ export class Revocations {
   }
 
   #problemOf(chain: Chain): string | undefined {
-    const found = chain.find((id) => isRevoked(this.#revoked, id));
+    const found = chain.find((id, place) => isRevoked(this.#revoked, id, place === 0));
     return found && `transport: certificate serial ${found.serial.toLowerCase()} revoked`;
   }
 }

@@ -72,6 +72,7 @@ it.each([
 
 it.each([
   ['all in one file', PARAMETERS + leaf.key + leaf.cert + middle.cert + leaf.key],
+  ['an old key commented out', other.key.replace(/^(?=.)/gm, '# ') + leaf.key + leaf.cert],
   ['the renewal first', renewed.cert + leaf.cert + leaf.key],
 ])('accepts a pair with %s', (_what, text) => {
   expect(() => checkKeyPair(file('pem', text), file('pem', text))).not.toThrow();

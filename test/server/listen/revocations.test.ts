@@ -62,6 +62,13 @@ async function start(list: string | Buffer) {
   return { dial, logged };
 }
 
+it("does not take a leaf's serial for that of its own CA", async () => {
+  const twin = makeLeaf(middle, { serial: '0c' });
+  const { dial } = await start(makeList(middle, ['0c']));
+  const sockets = [dial(below), dial({ ...twin, cert: twin.cert + middle.cert })];
+  expect(await Promise.all(sockets.map(isServed))).toEqual([true, false]);
+});
+
 it('closes the idle connections of a revoked certificate or issuer, and no other', async () => {
   const { dial, logged } = await start(makeList(ca, []));
   const sockets = [dial(ada), dial(below), dial(bob)];
