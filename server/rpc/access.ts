@@ -7,6 +7,7 @@ import type { RangeRequest, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { ReadRules } from '../apply/request-access.ts';
 import type { Identity } from '../auth/types.ts';
 import type { GrpcCall } from './grpc/types.ts';
+import { AUTH_REVISION_GAP_MAX } from './limits.ts';
 
 type Credentials = Pick<GrpcCall, 'metadata' | 'peer'>;
 
@@ -74,11 +75,14 @@ export function refusalAfterRead(
   return identity.revision === rules.revision ? undefined : new EtcdError('authOldRevision');
 }
 
-/** Requires an authenticated user. Throws userEmpty or invalidAuthToken. */
+/** Requires an authenticated user. Throws userEmpty, invalidAuthToken or authOldRevision. */
 export function requireUser(access: CallAccess, call: GrpcCall): Identity | undefined {
   if (!access.rules.isEnabled) return undefined;
   const identity = access.identityOf(call);
   if (identity === undefined) throw new EtcdError('userEmpty');
+  // etcd accepts an outdated JWT for these calls, but one from before a restore has no rights.
+  if (identity.revision < access.rules.revision - AUTH_REVISION_GAP_MAX)
+    throw new EtcdError('authOldRevision');
   return identity;
 }
 

@@ -147,3 +147,6 @@ export const PASSWORD_WORK_FRACTION: number = 1 / 4;
  * while it catches up. An API server has stopped trusting its cache by then.
  */
 export const WATCH_STOPPED_MS = 3_000;
+
+/** A restore raises the auth revision by this much for each second since the previous one. */
+export const AUTH_REVISION_GAP_MAX = 100_000;
