@@ -8,13 +8,20 @@ import type { Member } from './member.ts';
 interface Founder {
   readonly id: bigint;
   readonly clusterId: bigint;
-  /** A fingerprint of the restored data. Go etcd and earlier releases have none. */
-  readonly source?: string | undefined;
+  /** Go etcd and earlier releases have none. */
+  readonly lineage?: Lineage | undefined;
+}
+
+export interface Lineage {
+  /** A fingerprint of the restored data; empty for a lone member. */
+  readonly source: string;
+  /** Each restored directory draws a random mark, and collects those of its siblings. */
+  readonly marks: readonly string[];
 }
 
 /**
  *   sibling    it comes from the same restore
- *   ahead      it has served, which this member does not know: only a leader can prove that
+ *   ahead      it has served, but has no mark of this restore: only a leader can prove that
  *   otherData  it was restored from other data
  *   earlier    its cluster had served with this member before this member was restored
  *   otherId    it has another cluster ID
@@ -30,7 +37,10 @@ export function kinshipOf(
   peer: Founder & { readonly members: readonly Member[] },
 ): Kinship {
   if (peer.clusterId !== own.clusterId) return 'otherId';
-  if (peer.source !== undefined && peer.source !== own.source) return 'otherData';
+  const { source = own.lineage?.source, marks = [] } = peer.lineage ?? {};
+  if (source !== own.lineage?.source) return 'otherData';
+  // Two members that have each met a quorum have a mark in common.
+  if (marks.some((mark) => own.lineage?.marks.includes(mark))) return 'sibling';
   if (!own.hasBegun) return isAwaited(peer.members, own.id) ? 'sibling' : 'earlier';
   return isAwaited(peer.members, peer.id) ? 'sibling' : 'ahead';
 }

@@ -51,13 +51,13 @@ async function refuseMisnamedPassword(config: ServerConfig): Promise<void> {
   if (name === undefined) return;
   if (await isFounding(config).catch(() => false)) {
     throw new StartError(
-      `${name} is not a setting, so the new cluster would be open to anyone: set ETCD_ROOT_PASSWORD, or remove it`,
+      `${name} is not a setting, so the new cluster would be open to anyone: set ETCD_ROOT_PASSWORD, or ALLOW_NONE_AUTHENTICATION=yes if a script enables authentication after the start`,
     );
   }
   const openness = await readOpenness(config).catch(() => undefined);
   if (openness !== 'open' && openness !== 'maybe-open') return;
   throw new StartError(
-    `${name} is not a setting, and authentication is off: start without the variable, and to close the cluster run "etcdctl user add root" and "etcdctl auth enable"`,
+    `${name} is not a setting, and authentication is off: start without the variable or with ALLOW_NONE_AUTHENTICATION=yes, and to close the cluster run "etcdctl user add root" and "etcdctl auth enable"`,
   );
 }
 

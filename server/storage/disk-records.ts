@@ -29,8 +29,9 @@ export interface ReplacementRecord {
 
 /** Written at the first start after a restore. */
 export interface RestoreRecord {
-  /** A fingerprint of the restored data; empty for a lone member. */
+  /** These two are the Lineage of cluster/restored-founders.ts. */
   readonly source: string;
+  readonly marks: readonly string[];
   /** The IDs of the restored members, in hexadecimal. */
   readonly founders: readonly string[];
 }
@@ -73,7 +74,7 @@ export function writeReplacement(dataDir: string, record: ReplacementRecord | un
 }
 
 export function readRestoreRecord({ member }: DataPaths): RestoreRecord | undefined {
-  const none = { source: '', founders: [] };
+  const none = { source: '', marks: [], founders: [] };
   const record = read(`${member}/RESTORE`, none);
   return record === none ? undefined : record;
 }

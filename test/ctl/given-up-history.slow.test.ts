@@ -234,6 +234,20 @@ describe("under etcd's own command and the old token", () => {
     await expectKeptOut(rig, c, [a, b]);
   });
 
+  it('two members have a quorum although one has missed the first start of the other', async () => {
+    const rig = await RecoveryRig.start({ size: 3 });
+    const [a, b, c] = rig.cluster.members;
+    const restore = ['snapshot', 'restore', await saveAndDelete(rig)];
+    for (const member of [a, b, c]) await rig.restore(member, [a, b, c], restore);
+    await rig.serve([a, b]);
+    await b.kill();
+    await rig.serve([c]);
+    await retried('a write', () => a.client.kv.put('later', 'yes'));
+    await a.kill();
+    await rig.serve([b]);
+    expect(await contentOf(b)).toEqual(['later=yes', 'precious=yes']);
+  });
+
   it('a late machine follows a leader that was added after the restore', async () => {
     const rig = await RecoveryRig.start({ size: 3, args: ['--strict-reconfig-check=false'] });
     const founders = rig.cluster.members;
@@ -322,9 +336,16 @@ describe('a JWT of the lost history', () => {
       const current = await addUser(members[0], `new-${i}`);
       for (const member of members) {
         expect((await post(member, 'kv/range', read, current)).kvs).toHaveLength(1);
-        expect((await post(member, 'kv/range', read, old)).message).toContain(
-          'revision of auth store is old',
-        );
+        for (const path of [
+          'kv/range',
+          'lease/grant',
+          'maintenance/status',
+          'cluster/member/list',
+        ]) {
+          expect((await post(member, path, read, old)).message).toContain(
+            'revision of auth store is old',
+          );
+        }
       }
       old = current;
     }

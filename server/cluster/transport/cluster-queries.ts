@@ -9,6 +9,7 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { encodeLeaseInternalRequest } from '../../../lib/proto/gen/lease.ts';
 import { formatId, type Member, maybeParseId, parseMembers } from '../member.ts';
+import type { Lineage } from '../restored-founders.ts';
 import { decodeLeaseTimes } from './lease-times.ts';
 import { ANSWER_BYTES_MAX, CLUSTER_QUESTION_MS, SLOW_ANSWER_MS } from './limits.ts';
 import { PROMOTE_PREFIX } from './member-routes.ts';
@@ -30,8 +31,8 @@ export class ClusterQuestionError extends Error {
 export interface RemoteCluster {
   readonly clusterId: bigint;
   readonly members: readonly Member[];
-  /** See PeerNodePort.source. */
-  readonly source?: string | undefined;
+  /** That of the member that answered. */
+  readonly lineage?: Lineage | undefined;
 }
 
 /**
@@ -68,8 +69,8 @@ async function membersAt(
     const members = parseMembers(utf8Text(answer.body));
     const clusterId = maybeParseId(headerText(answer.headers, 'x-etcd-cluster-id'));
     if (clusterId === undefined) throw new Error('answer without a cluster ID');
-    const source = headerText(answer.headers, 'x-etcd-ts-restored-from') || undefined;
-    return { clusterId, members, source };
+    const [source = '', ...marks] = headerText(answer.headers, 'x-etcd-ts-restore').split(',');
+    return { clusterId, members, lineage: marks.length > 0 ? { source, marks } : undefined };
   } catch (error) {
     const address = `${url}/members`;
     logger.warn('failed to get cluster response', { address, error: String(error) });

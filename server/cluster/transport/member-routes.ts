@@ -50,8 +50,8 @@ export class MemberRoutes {
   members(request: IncomingMessage, response: ServerResponse): void {
     if (!allowsMethod(request, response, 'GET')) return;
     this.#nameCluster(response);
-    const source = this.#node.source?.();
-    if (source !== undefined) response.setHeader('X-Etcd-Ts-Restored-From', source);
+    const lineage = this.#node.lineage?.();
+    if (lineage) response.setHeader('X-Etcd-Ts-Restore', [lineage.source, ...lineage.marks].join());
     answerJson(response, `${membersJson(this.#node.members())}\n`);
   }
 

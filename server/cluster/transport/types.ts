@@ -9,6 +9,7 @@ import type { MemberReport } from '../../../lib/base/member-report.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import type { Member } from '../member.ts';
+import type { Lineage } from '../restored-founders.ts';
 
 /**
  * The outcome of a peer's message. Ignored messages count as taken, because Raft ignores many and
@@ -170,8 +171,8 @@ export interface LeaseTimes extends LeaseRenewal {
 export interface PeerNodePort {
   /** All members known here, in any order. */
   members(): readonly Member[];
-  /** A fingerprint of the data that the member was restored from; see restored-founders.ts. */
-  source?(): string | undefined;
+  /** Undefined unless the member was restored. */
+  lineage?(): Lineage | undefined;
   versions(): ServerVersions;
   isAuthEnabled(): boolean;
   status(): {

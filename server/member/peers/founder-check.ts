@@ -3,11 +3,13 @@
 // until that founder's view of the cluster shows the same history. It hears an unknown sender only
 // once a trusted member lists it. See ADR 31.
 
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
+import { must } from '../../../lib/base/assert.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { formatId, type Member, maybeParseId } from '../../cluster/member.ts';
+import { clusterIdOf } from '../../cluster/member-id.ts';
 import { hasPublished, type Kinship, kinshipOf } from '../../cluster/restored-founders.ts';
 import {
   ClusterQuestionError,
@@ -29,15 +31,16 @@ import type { Parts } from '../parts/member-parts.ts';
 type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | 'node' | 'raft'>;
 
 const PROBLEMS: Readonly<Record<Exclude<Kinship, 'sibling'>, string>> = {
-  ahead: 'it has served, but not in this cluster as far as this member knows',
+  ahead: 'it has served, but nothing shows that it did so after this restore',
   otherData: 'it was restored from other data, or with another --bump-revision',
   earlier: 'it has the data from before this restore',
   otherId: 'it has missed this restore, or was restored from other data or with other flags',
 };
 
 const ADVICE =
-  'restore the same file with the same flags and release of etcdutl on every machine ' +
-  '(docs/restore.md); if a cluster already serves the right data, run etcdctl member replace on the machines that it lacks';
+  'if the machines that serve have the right data, restore only that machine in the same way, or ' +
+  'run etcdctl member replace on it; if none has served yet, restore the same file with the same ' +
+  'flags and release of etcdutl on all; otherwise start the stopped members (docs/restore.md)';
 
 export class FounderCheck {
   readonly #member: Restored;
@@ -45,7 +48,11 @@ export class FounderCheck {
   readonly #logger: Logger;
   /** Undefined unless this member was restored. */
   #record: RestoreRecord | undefined = undefined;
+  #isUnsaved = false;
+  #maySave = false;
   #founders: readonly bigint[] = [];
+  /** False if no cluster before the restore can have had this one's ID. */
+  #hasDoubles = false;
   /** The founders that have not served, as far as this member knew at the last poll. */
   #awaited: ReadonlySet<bigint> = new Set();
   readonly #kinships: Map<bigint, Kinship> = new Map();
@@ -63,22 +70,26 @@ export class FounderCheck {
     return this.#record !== undefined;
   }
 
-  /** Adds the check to the ports, and this member's source to its answers. */
+  /** Adds the check to the ports, and this member's lineage to its answers. */
   guard(ports: PeerPorts): PeerPorts {
     const raft = {
       ...ports.raft,
       admits: (message: Message) => this.#admits(message),
       trusts: (id: bigint) => this.trusts(id),
     };
-    return { ...ports, raft, node: { ...ports.node, source: () => this.#record?.source } };
+    return { ...ports, raft, node: { ...ports.node, lineage: () => this.#record } };
   }
 
   /** Call it before the peer port opens. Returns the function that stops it. */
   async start(): Promise<Cancel> {
-    const { host, config, membership } = this.#member;
+    const { host, config, membership, storage } = this.#member;
     const record = await recordOf(this.#member);
     this.#record = record;
     this.#founders = record?.founders.flatMap((id) => maybeParseId(id) ?? []) ?? [];
+    this.#isUnsaved = isUnstartedRestore(storage.snapshotIndex, storage.hardState);
+    // The ID of a lone member is random, unless it is etcd's.
+    this.#hasDoubles =
+      this.#founders.length > 1 || clusterIdOf(this.#founders) === membership.clusterId;
     const poll = (): void => {
       const awaited = membership
         .members()
@@ -94,10 +105,10 @@ export class FounderCheck {
 
   /** Call it before Raft starts, but after the refusals, which leave the directory as it was. */
   save(): void {
-    const { files, snapshotIndex, hardState } = this.#member.storage;
-    if (files && this.#record && isUnstartedRestore(snapshotIndex, hardState)) {
-      writeRestoreRecord(files.paths, this.#record);
-    }
+    this.#maySave = true;
+    const { files } = this.#member.storage;
+    if (files && this.#isUnsaved && this.#record) writeRestoreRecord(files.paths, this.#record);
+    this.#isUnsaved = false;
   }
 
   /** False for a member that may have another history. */
@@ -111,7 +122,7 @@ export class FounderCheck {
   }
 
   #admits({ from, type }: Message): boolean {
-    if (!this.isRestored) return true;
+    if (!this.#hasDoubles) return true;
     const kinship = this.#kinships.get(from);
     if (this.#member.membership.member(from) === undefined) {
       if (kinship !== 'sibling') this.#askWhoWasAdded();
@@ -147,13 +158,22 @@ export class FounderCheck {
     const peer = await this.#ask(founder);
     if (peer === undefined || this.trusts(id)) return;
     const hasBegun = this.#member.raft.lastIndex > this.#founders.length;
-    const own = { id: localId, clusterId, source: this.#record?.source, hasBegun };
+    const own = { id: localId, clusterId, lineage: this.#record, hasBegun };
     const kinship = kinshipOf(own, { ...peer, id });
     // Only the second time, because a sibling is ahead for a moment when it has just published.
     if (kinship !== 'sibling' && kinship === this.#kinships.get(id)) {
       this.#report(founder, PROBLEMS[kinship]);
     }
+    if (kinship === 'sibling') this.#collect(peer.lineage?.marks ?? []);
     this.#kinships.set(id, kinship);
+  }
+
+  #collect(marks: readonly string[]): void {
+    const record = must(this.#record, 'only a restored member has founders');
+    if (marks.every((mark) => record.marks.includes(mark))) return;
+    this.#record = { ...record, marks: [...new Set([...record.marks, ...marks])] };
+    this.#isUnsaved = true;
+    if (this.#maySave) this.save();
   }
 
   /** Undefined without an answer, and while an earlier question is open. */
@@ -190,7 +210,10 @@ async function recordOf(member: Restored): Promise<RestoreRecord | undefined> {
   if (files === undefined) return undefined;
   if (!isUnstartedRestore(snapshotIndex, hardState)) return readRestoreRecord(files.paths);
   const founders = member.membership.members().map(({ id }) => formatId(id));
-  return { source: founders.length > 1 ? await fingerprintOf(member) : '', founders };
+  const source = founders.length > 1 ? await fingerprintOf(member) : '';
+  // A start that is repeated keeps the marks that its siblings know.
+  const marks = readRestoreRecord(files.paths)?.marks ?? [randomUUID()];
+  return { source, marks, founders };
 }
 
 /** Covers the keys, the leases and the users, and is the same for the restores of both tools. */
