@@ -28,7 +28,7 @@ export function wantedUsername({ metadata, spec }: EtcdUser): string {
   return spec.username ?? metadata.name;
 }
 
-/** The name in etcd, which has a suffix if a deleted user had the wanted one (retired-names.ts). */
+/** The name in etcd, which has a suffix if a deleted user had the wanted one (usernames.ts). */
 export function usernameOf(user: EtcdUser): string {
   const [wanted, recorded] = [wantedUsername(user), user.status?.username];
   return recorded?.startsWith(`${wanted}~`) ? recorded : wanted;

@@ -303,7 +303,7 @@ export const EVENT_REASONS = {
   CertificateIssued: 'A Secret got a new certificate, or another CA to trust.',
   SecretCreated: 'A Secret with a password was created.',
   SecretUpdated:
-    'The endpoint or the keys of spec.secretKeys were written to the Secret of an EtcdUser.',
+    'The endpoint or the keys of spec.secretKeys were written to the Secret of an EtcdUser, or its name was recorded.',
   AuthEnabled: 'Authentication was enabled.',
   AuthDisabled: 'Authentication was disabled.',
   KeysDeleted: 'The keys of a deleted EtcdUser were deleted (whenDeleted: Delete).',
@@ -326,6 +326,8 @@ export const EVENT_REASONS = {
   Defragmented: 'The operator requested defragmentation of a member.',
   NameTaken: 'An object that the operator did not create has a name it needs; it is left alone.',
   WriteRefused: 'The API server refuses to write an object; the message says which and why.',
+  SecretDeleted:
+    'A Secret that the volumes of an earlier cluster had kept was deleted, since this one started without their data.',
   ObjectAdopted:
     'An object without an owner was taken over, or the volumes became co-owners of a Secret.',
   Waiting:

@@ -18,8 +18,6 @@ export const USER_REASONS = {
     'The EtcdCluster has authentication disabled, so credentials would give access to all keys. Run the command in the message.',
   UsernameTaken:
     'Another EtcdUser has this username on the same cluster, and keeps it. Delete one, or create another with its own username.',
-  UsernameRetired:
-    'A deleted EtcdUser of this username has a valid certificate, which would get the permissions of this one. The message names the ways on.',
   SecretTaken:
     'There is a Secret with the name in the message that does not belong to this EtcdUser. It is left alone. Delete it, or create another EtcdUser with its own secretName.',
   SecretInvalid:

@@ -134,7 +134,6 @@ export const USER_STATUS_SCHEMA: Schema = record('Last observed state of the use
   username: text(
     'Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a certificate for its name.',
   ),
-  namedUntil: text('End of the last certificate that names the user.', { maxLength: 32 }),
   secretName: text('Secret with its credentials.'),
   expires: text('Time until which its certificate is valid.', { maxLength: 32 }),
   usage: USAGE_SCHEMA,

@@ -165,7 +165,8 @@ function stateOf(seen: KnownUser & UserSecrets, nowMs: number): string {
     problemWithTls(seen, nowMs),
     hasIssuerChanged(seen, nowMs),
   ];
-  return JSON.stringify([cluster?.status?.clusterID, secret, given, work]);
+  const isNamed = seen.usernames?.includes(`${seen.user.status?.username}*`);
+  return JSON.stringify([cluster?.status?.clusterID, secret, given, work, isNamed]);
 }
 
 async function perform(ports: UserRoundPorts, work: Work, act: UserAct): Promise<void> {

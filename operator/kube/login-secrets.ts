@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { adminsOf, ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { sourceRootOf } from '../api/takeover.ts';
+import { withoutSuffix } from '../api/usernames.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
 import { recordAt } from './decode.ts';
@@ -131,7 +132,8 @@ export function problemWithLogin(
   { name, password }: { readonly name: string | undefined; readonly password: string },
   user: string,
 ): string | undefined {
-  if (name !== undefined && name !== user) return `its username is ${name}, not ${user}`;
+  if (name !== undefined && name !== user && name !== withoutSuffix(user))
+    return `its username is ${name}, not ${user}`;
   if (password === '') return 'it has no password';
   const isLong = Buffer.byteLength(password) > PASSWORD_BYTES_MAX;
   return isLong ? `its password has more than ${PASSWORD_BYTES_MAX} bytes` : undefined;

@@ -1,5 +1,5 @@
 // Finds and adopts objects that an earlier cluster of the same name left, or that a backup tool
-// restored without their owner. The planner decides when (earlier-cluster.ts). An object is adopted
+// restored without their owner. The planner decides when (earlier-cluster.ts). An object is touched
 // only if it has no owner and carries the operator's labels for this cluster.
 
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
@@ -22,13 +22,14 @@ const PLACES = {
   Certificate: { apiVersion: 'cert-manager.io/v1', plural: 'certificates' },
 } as const;
 
-export async function adoptObject(
+export async function adoptOrDelete(
   { api, caches }: ObjectStore,
   { metadata: owner }: EtcdCluster,
-  { objectKind, name, claims = [] }: KubeAct & { readonly kind: 'adoptObject' },
+  act: KubeAct & { readonly kind: 'adoptObject' | 'deleteSecret' },
   signal: AbortSignal,
 ): Promise<void> {
-  const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name };
+  const objectKind = act.kind === 'adoptObject' ? act.objectKind : 'Secret';
+  const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name: act.name };
   // The garbage collector may have deleted an object that is still cached.
   const found = await api.get(place, signal).then(recordAt, (error: unknown) => {
     if (error instanceof KubeError && error.isNotFound) return {};
@@ -36,6 +37,11 @@ export async function adoptObject(
   });
   if (!isOrphanOf(found, owner.name) && ownerUidOf(found) !== owner.uid) return;
   const seen = recordAt(found, 'metadata');
+  if (act.kind === 'deleteSecret') {
+    await api.delete(place, String(seen['uid']), signal);
+    return;
+  }
+  const { claims = [] } = act;
   const reference = {
     apiVersion: API_VERSION,
     kind: 'EtcdCluster',

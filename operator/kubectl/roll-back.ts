@@ -7,8 +7,10 @@ import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
+import { nextUsername, usernamesSecretOf } from '../api/usernames.ts';
 import { isOurRepository } from '../api/versions.ts';
 import { type Json, recordAt } from '../kube/decode.ts';
+import { usernamesIn } from '../kube/usernames.ts';
 import { type LostField, lostFields, PREVIOUS_RELEASE } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
@@ -51,15 +53,17 @@ export const rollBackCommand: Command = command(
     const cluster = await findCluster(workplace, args[0]);
     const { name } = cluster.metadata;
     const { repository = DEFAULTS.repository } = cluster.spec.image ?? {};
+    const lost = await findLostFields(workplace, cluster);
+    const harm = whyFieldsTooNew(lost);
+    // The old operator will manage this cluster, whatever its image.
+    if (harm !== undefined) throw failure(`${name} is not rolled back: ${harm}`);
     if (!isOurRepository(repository)) {
       return writeOut(`${name} keeps its members: ${repository} is not an image named etcd-ts\n`);
     }
     const [tag, digest] = [`v${release}`, flags.text('digest')];
     const image = `${repository}:${tag}${digest === '' ? '' : `@${digest}`}`;
-    const lost = await findLostFields(workplace, cluster);
     const refusal =
       whyNotManaged(cluster) ??
-      whyFieldsTooNew(lost) ??
       (flags.bool('try-image')
         ? await tryImage(workplace, cluster, image, flags.durationMs('timeout'))
         : undefined);
@@ -92,12 +96,17 @@ async function findLostFields(
   workplace: Workplace,
   cluster: EtcdCluster,
 ): Promise<readonly LostField[]> {
+  const secret = `${workplace.core('secrets')}/${usernamesSecretOf(cluster)}`;
+  const record = await workplace.get(secret).then(usernamesIn, () => []);
   const lostOf = async (kind: string, ...path: readonly string[]) => {
     // The user may lack permission to list these kinds.
     const all = await workplace.list(workplace.own(`${kind.toLowerCase()}s`)).catch(() => []);
     return all
       .filter((each) => recordAt(each, ...path)['clusterName'] === cluster.metadata.name)
-      .flatMap((each) => [...lostFields(kind, each), ...lostSuffix(each)]);
+      .flatMap((each) => [
+        ...lostFields(kind, each),
+        ...(kind === 'EtcdUser' ? lostSuffix(each, record) : []),
+      ]);
   };
   return [
     ...lostFields('EtcdCluster', { ...cluster }),
@@ -106,10 +115,14 @@ async function findLostFields(
   ];
 }
 
-function lostSuffix(user: Json): readonly LostField[] {
-  if (!String(recordAt(user, 'status')['username']).includes('~')) return [];
+/** A user that still waits has no name in its status. */
+function lostSuffix(user: Json, record: readonly string[]): readonly LostField[] {
+  const { name } = recordAt(user, 'metadata');
+  const wanted = String(recordAt(user, 'spec')['username'] ?? name);
+  const username = recordAt(user, 'status')['username'] ?? nextUsername(record, wanted);
+  if (username === wanted) return [];
   const harm = 'would admit the certificate of a deleted one of its name. Use another name';
-  return [{ place: `the EtcdUser ${recordAt(user, 'metadata')['name']}`, harm }];
+  return [{ place: `the EtcdUser ${name}`, harm }];
 }
 
 function whyFieldsTooNew(lost: readonly LostField[]): string | undefined {

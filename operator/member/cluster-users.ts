@@ -7,7 +7,7 @@ import type { EtcdClient } from '../../client/client.ts';
 import type { CallOptions } from '../../client/method.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { RETIRED_PREFIX, USER_MARK_PREFIX, userMarkOf } from '../api/auth.ts';
+import { USER_MARK_PREFIX, userMarkOf } from '../api/auth.ts';
 import type {
   Access,
   Account,
@@ -122,9 +122,7 @@ export class ClusterUsers {
       const tenancy = await observeTenancy(client, way.login.urls, account.user, signal);
       const mark = client.auth.roleGet(userMarkOf(account.user), { signal });
       const isMarked = (await orNothing(mark, 'roleNotFound')) !== undefined;
-      const list = seen.roles === undefined ? await client.auth.roleList({ signal }) : undefined;
-      const retired = list?.roles.filter((role) => role.startsWith(RETIRED_PREFIX)) ?? [];
-      return { ...seen, isMarked, retired, ...(tenancy && { tenancy }) };
+      return { ...seen, isMarked, ...(tenancy && { tenancy }) };
     });
   }
 

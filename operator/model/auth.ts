@@ -52,8 +52,6 @@ export interface SeenAccount {
   readonly permissions?: readonly Permission[];
   /** Whether the role of `userMarkOf` exists; undefined for administrators. */
   readonly isMarked?: boolean;
-  /** The roles that begin with RETIRED_PREFIX; read only if there is no such user. */
-  readonly retired?: readonly string[];
 }
 
 /** The users that the data marks as managed for an EtcdUser. */
@@ -84,6 +82,7 @@ export type ObservedLogin =
       readonly isOrphan?: true;
       /** The claims that co-own it. */
       readonly claimUids?: readonly string[];
+      readonly usernames?: readonly string[];
       readonly problem?: string;
     };
 

@@ -33,6 +33,8 @@ export type ObservedSecret =
       readonly isOrphan?: true;
       /** The claims that co-own it. */
       readonly claimUids?: readonly string[];
+      /** The record of api/usernames.ts. */
+      readonly usernames?: readonly string[];
       /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
       /** Fingerprint of its template, if the operator issued it. */

@@ -225,6 +225,8 @@ const NEEDS: Readonly<Record<ActionKind, readonly string[]>> = {
   deleteService: ['/services delete'],
   applyBudget: ['create', 'patch', 'get'].map((verb) => `policy/poddisruptionbudgets ${verb}`),
   issueCertificate: ['/secrets get', '/secrets create', '/secrets patch'],
+  deleteSecret: ['/secrets get', '/secrets delete'],
+  recordUsernames: ['/secrets get', '/secrets patch'],
   createLogin: ['/secrets get', '/secrets create'],
   applyCertificate: ['get', 'create', 'patch'].map(
     (verb) => `cert-manager.io/certificates ${verb}`,

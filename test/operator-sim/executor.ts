@@ -210,6 +210,10 @@ function performOther(world: World, action: Action): string | undefined {
     }
     case 'adoptObject':
       return adoptObject(world, action);
+    case 'deleteSecret':
+      api.secrets.delete(action.name);
+      world.users.secrets.delete(action.name);
+      return undefined;
     case 'deleteService':
       // Services have no UID in this model.
       api.services.delete(action.name);

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { ANNOTATION_AUTH_ENABLED, LABEL_RELEASED } from '../../operator/api/labels.ts';
+import { validateCluster } from '../../operator/api/validation.ts';
 import { PLAIN_TEXT } from './closed.ts';
 import { collectGarbage, deleteCluster } from './garbage-collector.ts';
 import { reconcile, settle } from './history.ts';
@@ -60,6 +61,17 @@ it.each([{}, PLAIN_TEXT])(
     settled({ replicas: 3 }, world);
     expect(secretsOf(world)).toEqual(before);
     expect(condition(world, 'Authenticated').status).toBe('True');
+  },
+);
+
+it.each([{ default: 'PlainText' }, { client: { clientCertAuth: false } }])(
+  'with %j and a manifest without auth, a returned cluster has a valid spec to fall back on',
+  (tls) => {
+    const world = settled({ replicas: 3, tls, ...AUTH_SPEC });
+    remove(world);
+    const { cluster } = settled({ replicas: 3, tls }, world).api;
+    expect(cluster.status.lastValidSpec.auth).toEqual(AUTH_SPEC.auth);
+    expect(validateCluster({ ...cluster, spec: cluster.status.lastValidSpec })).toEqual([]);
   },
 );
 
@@ -121,7 +133,52 @@ it('a restore starts, with the same CAs, once the kept volumes are released', ()
     `kubectl label pvc -n db ${names} ${LABEL_RELEASED}=true`,
   );
   markClaims(world, { labels: { [LABEL_RELEASED]: 'true' } });
-  rounds(world, 1);
+  rounds(world, 3);
   expect(world.api.members.size).toBe(1);
   expect(secretsOf(world)).toEqual(before);
+});
+
+const RELEASED = { labels: { [LABEL_RELEASED]: 'true' } };
+
+function expectNewAuthorities(world: World, before): void {
+  const trusted = [...world.api.secrets.values()].flatMap((secret) => secret.trusted);
+  expect(trusted.length).toBeGreaterThan(0);
+  expect(trusted.filter((print) => before.includes(print))).toEqual([]);
+}
+
+it.each([
+  ['released volumes', RELEASED, {}],
+  ['volumes that it cannot use', {}, { storage: { medium: 'Memory' } }],
+])('an empty cluster beside %s has new CAs and a new password', (_name, marks, spec) => {
+  const world = settled({ replicas: 3, ...AUTH_SPEC });
+  const before = secretsOf(world);
+  remove(world);
+  markClaims(world, marks);
+  world.api.createCluster({ replicas: 3, ...AUTH_SPEC, ...spec }, world.nowMs);
+  rounds(world, 6);
+  expectNewAuthorities(world, before);
+  expect(secretsOf(world)[2]).not.toBe(before[2]);
+});
+
+it.each([
+  ['released', (world) => markClaims(world, RELEASED)],
+  ['deleted', (world) => world.api.claims.clear()],
+])('a cluster that waited to restore starts empty with new CAs, its volumes %s', (_name, drop) => {
+  const world = appliedBesideVolumes();
+  const before = secretsOf(world);
+  drop(world);
+  world.api.editSpec(() => ({ replicas: 3 }));
+  rounds(world, 4);
+  expectNewAuthorities(world, before);
+});
+
+it('a restore that is given up for an empty start loses the CAs that it had adopted', () => {
+  const world = appliedBesideVolumes();
+  const before = secretsOf(world);
+  markClaims(world, RELEASED);
+  rounds(world, 2);
+  expect(world.api.secrets.get('main-client-ca').owner).toBe(world.api.cluster.metadata.uid);
+  world.api.editSpec(() => ({ replicas: 3 }));
+  rounds(world, 4);
+  expectNewAuthorities(world, before);
 });

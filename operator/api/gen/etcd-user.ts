@@ -74,8 +74,6 @@ export interface EtcdUserStatus {
   readonly observedGeneration?: number;
   /** Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a certificate for its name. */
   readonly username?: string;
-  /** End of the last certificate that names the user. */
-  readonly namedUntil?: string;
   /** Secret with its credentials. */
   readonly secretName?: string;
   /** Time until which its certificate is valid. */

@@ -17,7 +17,7 @@ import { originsOf } from '../view/identity.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
-import { adoptSecrets, adoptVolumes, awaitAdopted } from './kept-volumes.ts';
+import { adoptSecrets, adoptVolumes, awaitAdopted, dropKeptSecrets } from './kept-volumes.ts';
 import { asksData } from './running-schemes.ts';
 
 export function bootstrapCluster(view: ClusterView): Step | undefined {
@@ -40,6 +40,12 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
 
 /** A backup tool may have restored the cluster's Secrets without their owner, and no volume. */
 function awaitSecrets(view: ClusterView): Step | undefined {
+  if (dropKeptSecrets(view).length > 0)
+    return {
+      actions: [],
+      reason: 'Creating',
+      message: 'deleting the Secrets of an earlier cluster',
+    };
   const step = awaitCertificates(view) ?? awaitRoot(view);
   const all = [...view.observed.secrets.values(), ...view.observed.logins.values()];
   const hasOrphans = all.some((seen) => seen.kind === 'present' && seen.isOrphan === true);

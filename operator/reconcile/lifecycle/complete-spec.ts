@@ -4,10 +4,12 @@
 
 import { usesCommonName, wantsAuth } from '../../api/auth.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../../api/etcd-cluster.ts';
+import { ANNOTATION_ROOT_SECRET } from '../../api/labels.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { encryptionOf, hasStarted, SURFACES, type Surface } from '../../api/tls.ts';
 import { lastValidSpec, withValidSpec } from '../../api/valid-spec.ts';
 import type { ObservedObjects } from '../../model/observed.ts';
+import { continuedVolumes } from './kept-volumes.ts';
 import { runningScheme } from './running-schemes.ts';
 
 type Tls = NonNullable<EtcdClusterSpec['tls']>;
@@ -24,7 +26,7 @@ export function withCompleteSpec<Seen extends ObservedObjects>(stored: Seen): Se
   const tls: Tls = { ...(isPlain && { default: 'PlainText' }), ...Object.fromEntries(sections) };
   // A rule may depend on the scheme that a port has kept.
   const valid = withValidSpec({ ...cluster, spec: { ...cluster.spec, tls } });
-  return { ...stored, ...valid, cluster: withKeptAuth(valid.cluster) };
+  return { ...stored, ...valid, cluster: withKeptAuth(valid.cluster, stored) };
 }
 
 /** A port without a section keeps its scheme, and a section without a source has `auto`. */
@@ -48,11 +50,15 @@ function sectionOf(observed: ObservedObjects, port: Surface): Tls['client'] {
  * Only `enabled: false` turns authentication off. The result goes into status.lastValidSpec, without
  * which release 0.8.0 would turn it off after a rollback.
  */
-function withKeptAuth(cluster: EtcdCluster): EtcdCluster {
+function withKeptAuth(cluster: EtcdCluster, stored: ObservedObjects): EtcdCluster {
   const { spec } = cluster;
   if (spec.auth?.enabled !== undefined || !wantsAuth(cluster)) return cluster;
   // Without a certificate, root needs its password.
-  const rootSecretRef = !usesCommonName(cluster) && lastValidSpec(cluster)?.auth?.rootSecretRef;
+  const [recorded] = continuedVolumes(stored).flatMap(
+    ({ metadata }) => metadata.annotations?.[ANNOTATION_ROOT_SECRET] ?? [],
+  );
+  const name = lastValidSpec(cluster)?.auth?.rootSecretRef?.name ?? recorded;
+  const rootSecretRef = !usesCommonName(cluster) && name && { name };
   const auth = { ...(rootSecretRef && { rootSecretRef }), ...spec.auth, enabled: true };
   return { ...cluster, spec: { ...spec, auth } };
 }

@@ -8,6 +8,7 @@ import { issuesJwts, userMarkOf, usesCommonName, wantsAuth } from '../../api/aut
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import {
+  commonNameOf,
   type EtcdUser,
   USER_FINALIZER,
   usernameOf,
@@ -18,6 +19,7 @@ import {
 import type { EtcdUserStatus } from '../../api/gen/etcd-user.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
+import { changeUsernames, nextUsername, usernamesSecretOf } from '../../api/usernames.ts';
 import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
@@ -28,7 +30,6 @@ import { hasPassword, keepSecret, problemWithSecret, type Verdict } from './cred
 import { problemWithExtras } from './extra-keys.ts';
 import { callsToRemove } from './former-users.ts';
 import { overlap, permissionsOf } from './permissions.ts';
-import { callsToRetire, chooseUsername, namedUntil } from './retired-names.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 import { hasIssuerChanged, problemWithTls } from './user-certificate.ts';
 
@@ -65,13 +66,9 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   // Recorded just before the first change, so that an EtcdUser deletes only the user created for
   // it.
   if (!isRecorded) {
-    const chosen = chooseUsername(seen, nowMs);
-    if ('reason' in chosen) return { acts: [], status: statusOf(user, chosen, nowMs) };
-    const recorded = { username: chosen.username, secretName: userSecretName(user) };
-    return {
-      acts: chosen.calls.map(actOf),
-      status: { ...statusOf(user, PENDING, nowMs), ...recorded },
-    };
+    const next = nextUsername(seen.usernames ?? [], wantedUsername(user));
+    const recorded = { username: next, secretName: userSecretName(user) };
+    return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
   }
   const wanted = permissionsOf(user.spec.permissions ?? []);
   const tenancy = planTenancy(seen);
@@ -87,6 +84,7 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const requests = writes.filter(({ kind }) => kind === 'applyCertificate');
   const acts = [
     ...rights.map(actOf),
+    ...recordName(seen),
     ...writes.filter((act) => !requests.includes(act)),
     ...calls.filter((call) => !rights.includes(call)).map(actOf),
     ...requests,
@@ -99,16 +97,20 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const isUsed = secret.kind === 'present' && secret.isOwn && seen.server !== undefined;
   const expires = isUsed ? secret.certificate?.notAfterMs : undefined;
   const { expires: _, ...status } = statusOf(user, trouble ?? verdict, nowMs);
-  const until = namedUntil(seen);
   return {
     acts: [...markUser(seen, changes).map(actOf), ...acts],
-    status: {
-      ...status,
-      ...tenancy.status,
-      ...(expires && { expires: formatTime(expires) }),
-      ...(until && { namedUntil: until }),
-    },
+    status: { ...status, ...tenancy.status, ...(expires && { expires: formatTime(expires) }) },
   };
+}
+
+/** Comes before the first certificate, so that every name in one can be retired. */
+function recordName({ user, cluster, usernames }: ObservedUser): readonly UserAct[] {
+  if (!cluster || !usernames || !usesCommonName(cluster) || commonNameOf(user) === '') return [];
+  const named = [usernameOf(user)];
+  if (changeUsernames(usernames, { named }).join() === usernames.join()) return [];
+  const name = usernamesSecretOf(cluster);
+  const event = normal('SecretUpdated', `${name}: a certificate names the user ${named}`);
+  return [{ kind: 'recordUsernames', name, named, event }];
 }
 
 /** Comes first, so that no backup has the user unmarked. Alone, it is not worth ending all JWTs. */
@@ -216,23 +218,24 @@ function leave({ user, cluster, all }: KnownUser, nowMs: number): UserStep {
   if (metadata.finalizers?.includes(USER_FINALIZER) !== true) return { acts: [], status };
   const isClusterGone = cluster === undefined || cluster.metadata.deletionTimestamp !== undefined;
   const username = status.username;
-  const calls: AuthCall[] = [];
+  const acts: UserAct[] = [];
   if (username !== undefined && !isClusterGone) {
-    const retiring = callsToRetire(user);
     // A user that is deleted together with its cluster keeps its name, whichever goes first.
     const ageMs = Math.abs(nowMs - (parseTime(metadata.deletionTimestamp) ?? 0));
-    if (retiring.length > 0 && ageMs < DELETED_TOGETHER_MS)
+    if (usesCommonName(cluster) && ageMs < DELETED_TOGETHER_MS)
       return { acts: [actOf({ call: 'userDelete', user: username })], status };
-    calls.push(...retiring, ...callsToRemove(username));
-    calls.push(...releaseQuotas({ user, all }));
+    const calls = [...callsToRemove(username), ...releaseQuotas({ user, all })];
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
+    const [name, retired] = [usernamesSecretOf(cluster), [wantedUsername(user)]];
+    const event = normal('UserChanged', `user ${username}: any certificate with this name is void`);
+    acts.push(...calls.map(actOf), { kind: 'recordUsernames', name, retired, event });
   }
   const text =
     username === undefined
       ? 'no user was created'
       : `the user ${username} is gone from the cluster`;
   const event = normal('FinalizerRemoved', text);
-  return { acts: [...calls.map(actOf), { kind: 'removeUserFinalizer', event }], status };
+  return { acts: [...acts, { kind: 'removeUserFinalizer', event }], status };
 }
 
 function keysToDelete(user: EtcdUser, all: readonly EtcdUser[]): readonly AuthCall[] {

@@ -16,7 +16,8 @@ export function replacementDueMs(view: ClusterView, member: MemberView): number 
   const sinceMs = resumedSinceMs(view, member);
   if (sinceMs === undefined || isExcused(view, member)) return Number.POSITIVE_INFINITY;
   const isGone = view.spec.storage.medium === 'Disk' && (member.claim ?? member.pod) === undefined;
-  const waitMs = Math.min(view.spec.unhealthyAfterMs, isGone ? GONE_WAIT_MS : Infinity);
+  const isChosen = view.cluster.spec.replacement?.unhealthyAfter !== undefined;
+  const waitMs = isGone && !isChosen ? GONE_WAIT_MS : view.spec.unhealthyAfterMs;
   return nodeWaitOf(view, member)?.untilMs ?? sinceMs + waitMs;
 }
 

@@ -42,13 +42,19 @@ it.each([
   expect([result.code, rig.cluster.spec.image.tag]).toEqual([code, `v${PREVIOUS_RELEASE}`]);
 });
 
-it('a rollback is refused while a user has the name of a deleted one', async () => {
-  rig.put(STATUS);
+it.each([
+  [{}, { username: 'shop~2' }],
+  [{ image: { repository: 'mirror/other' } }, { username: 'shop~2' }],
+  [{}, {}],
+])('with %j, a user of %j with the name of a deleted one refuses it', async (spec, status) => {
+  rig.put(STATUS, spec);
+  const metadata = { name: 'main-client-ca', annotations: { 'etcd-ts.io/usernames': 'shop~2' } };
+  rig.api.put('/api/v1/namespaces/db/secrets', { kind: 'Secret', metadata });
   rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers', {
     kind: 'EtcdUser',
     metadata: { name: 'shop' },
     spec: { clusterName: 'main' },
-    status: { username: 'shop~2' },
+    status,
   });
   const { code, errors } = await rig.run(`roll-back main ${TO} --try-image=false`);
   expect([code, errors]).toEqual([1, expect.stringContaining('remove the EtcdUser shop')]);

@@ -314,10 +314,6 @@ spec:
                     Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a
                     certificate for its name.
                   maxLength: 253
-                namedUntil:
-                  type: string
-                  description: End of the last certificate that names the user.
-                  maxLength: 32
                 secretName:
                   type: string
                   description: Secret with its credentials.
