@@ -216,7 +216,7 @@ export function reconcile(
   world.patience.check(world.api, result, {
     nowMs: world.operatorMs,
     unhealthyAfterMs,
-    hasClaims: storage.medium === 'Disk',
+    hurriesWithoutClaim: storage.medium === 'Disk' && !observed.cluster.spec.replacement,
   });
   const spec = world.api.cluster?.spec;
   const done = execute(world, { plan: result, seen: observed.cluster }, options.interference);

@@ -15,8 +15,8 @@ import { Violation } from './etcd-model.ts';
 export interface PatienceTimes {
   readonly nowMs: number;
   readonly unhealthyAfterMs: number;
-  /** A member whose claim is gone cannot get well. */
-  readonly hasClaims: boolean;
+  /** A member whose claim is gone cannot get well, and waits only for a time that the spec names. */
+  readonly hurriesWithoutClaim: boolean;
 }
 
 export class Patience {
@@ -33,7 +33,7 @@ export class Patience {
         continue;
       const { phase, leaveReason } = action.status;
       if (phase !== 'Replacing' || leaveReason !== 'Unhealthy') continue;
-      if (time.hasClaims && !claims.has(`data-${action.name}`)) continue;
+      if (time.hurriesWithoutClaim && !claims.has(`data-${action.name}`)) continue;
       const sickMs = time.nowMs - (this.#wellAtMs.get(action.uid) ?? 0);
       // What is recorded is cut to the second.
       if (sickMs + 1_000 >= time.unhealthyAfterMs) continue;

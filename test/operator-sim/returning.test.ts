@@ -172,6 +172,18 @@ it.each([
   expectNewAuthorities(world, before);
 });
 
+it('a backup without users gets authentication, if the kept CA has signed for any', () => {
+  const world = appliedBesideVolumes();
+  const { secrets } = world.api;
+  secrets.set('main-client-ca', { ...secrets.get('main-client-ca'), usernames: ['leaver~2'] });
+  markClaims(world, RELEASED);
+  // The model has one etcd cluster at a time.
+  world.etcd.acknowledged = 0;
+  world.etcd.list.length = 0;
+  settle(world, []);
+  expect(world.users.isEnabled).toBe(true);
+});
+
 it('a restore that is given up for an empty start loses the CAs that it had adopted', () => {
   const world = appliedBesideVolumes();
   const before = secretsOf(world);
