@@ -1,5 +1,5 @@
-// The record that keeps a deleted EtcdUser's certificates useless. etcd takes a certificate's common
-// name as the user, so that name is not used again. Unlike a revocation list, this restarts nothing.
+// The record that keeps a deleted EtcdUser's certificates useless. etcd takes a certificate's
+// common name as the user, so that name is not used again. Unlike revocation, this needs no roll.
 //
 //    app*    a certificate names the user app
 //    app~2   that user was deleted, and the next EtcdUser app is app~2

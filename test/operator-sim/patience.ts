@@ -15,7 +15,7 @@ import { Violation } from './etcd-model.ts';
 export interface PatienceTimes {
   readonly nowMs: number;
   readonly unhealthyAfterMs: number;
-  /** A member whose claim is gone cannot get well, and waits only for a time that the spec names. */
+  /** A member whose claim is gone waits only for a time that the spec names. */
   readonly hurriesWithoutClaim: boolean;
 }
 

@@ -84,7 +84,7 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const requests = writes.filter(({ kind }) => kind === 'applyCertificate');
   const acts = [
     ...rights.map(actOf),
-    ...recordName(seen),
+    ...(secret.kind === 'present' || writes.length > 0 ? recordName(seen) : []),
     ...writes.filter((act) => !requests.includes(act)),
     ...calls.filter((call) => !rights.includes(call)).map(actOf),
     ...requests,

@@ -21,6 +21,7 @@ const FILES = [
   { name: 'roots.pem', from: 'ca.crt' },
 ];
 const GIVEN = { passwordSecret: { name: 'mine' } };
+const NAME_RECORDED = 'SecretUpdated';
 const UPDATED = ['SecretUpdated', 'UserReady'];
 const { signal } = new AbortController();
 
@@ -54,7 +55,7 @@ it('creates a whole Secret in one write', async () => {
 it('completes a Secret of an earlier release in one write, and keeps its password', async () => {
   await enableTls();
   bench.edit('ada-etcd', { username: 'ada', password: 'hush' }, OF_USER);
-  expect(await bench.reconcile()).toEqual(['CertificateIssued', 'UserReady']);
+  expect(await bench.reconcile()).toEqual([NAME_RECORDED, 'CertificateIssued', 'UserReady']);
   expect(Object.keys(bench.stored()).sort().join()).toBe(
     'ca.crt,endpoints,host,hostPort,password,port,tls.crt,tls.key,username',
   );
@@ -84,7 +85,7 @@ it.each([
 it('does not add a user of 0.7.0 again just because it gets a Secret', async () => {
   await enableTls();
   bench.account = { ...bench.account, isLetIn: false, hasNoPassword: true };
-  expect(await bench.reconcile()).toEqual(['SecretCreated', 'UserReady']);
+  expect(await bench.reconcile()).toEqual([NAME_RECORDED, 'SecretCreated', 'UserReady']);
   expect(bench.stored()).not.toHaveProperty('password');
 });
 

@@ -1,6 +1,6 @@
 // Goal: the certificate of a deleted EtcdUser never names a later one, unless both were deleted and
-// applied with their cluster. Method: user-bench.ts, whose etcd remembers nothing, as after a restore.
-// A failure means a former tenant that reads the keys of a new one, or a new one that is locked out.
+// applied with their cluster. Method: user-bench.ts, whose etcd forgets, as in a restore.
+// A failure means a former tenant that reads a new one's keys, or a new one that is locked out.
 import { X509Certificate } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { formatTime } from '../../../operator/api/time.ts';
