@@ -152,7 +152,6 @@ export interface Service {
     readonly loadBalancerClass?: string;
     readonly loadBalancerSourceRanges?: readonly string[];
     readonly externalTrafficPolicy?: string;
-    readonly trafficDistribution?: string;
   };
 }
 

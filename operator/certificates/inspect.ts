@@ -4,7 +4,7 @@ import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
 import { checkCallerBlocks } from '../../lib/process/tls-problems.ts';
-import type { CertificateFacts, Lifetime } from '../model/secrets.ts';
+import type { CertificateFacts } from '../model/secrets.ts';
 import { BUNDLE_CERTIFICATES_MAX } from './limits.ts';
 
 /** The PEM data of a Secret. Missing entries are undefined. */
@@ -40,12 +40,9 @@ export function inspect({ certificate, key, authorities }: Material): Inspected 
     // Members would not start with these files.
     return failed(messageOf(error));
   }
-  const [signer, ...renewed] = findSigners(leaf, chain, bundle);
+  const signer = findSigner(leaf, chain, bundle);
   if (signer === undefined) return failed('tls.crt is not signed by ca.crt');
-  const last = renewed.reduce((a, b) => (b.validToDate > a.validToDate ? b : a), signer);
-  const authority = last.validToDate < leaf.validToDate && lifetimeOf(last);
-  const cutShort = authority && { authority, notAfterMs: authority.notAfterMs };
-  return { certificate: { ...factsOf(leaf, signer), ...cutShort }, trusted };
+  return { certificate: factsOf(leaf, signer), trusted };
 }
 
 /** The fingerprints of a PEM bundle, in order. */
@@ -76,23 +73,19 @@ function fits(certificate: X509Certificate, key: string): boolean {
   }
 }
 
-/** Follows the certificate's chain until it reaches trusted CAs. A renewed CA may keep its key. */
-function findSigners(
+/** Follows the certificate's chain until it reaches a trusted CA. */
+function findSigner(
   leaf: X509Certificate,
   chain: readonly X509Certificate[],
   authorities: readonly X509Certificate[],
-): readonly X509Certificate[] {
+): X509Certificate | undefined {
   let last = leaf;
   for (const next of [...chain, undefined]) {
-    const signers = authorities.filter((authority) => hasSigned(authority, last));
-    if (signers.length > 0 || next === undefined || !hasSigned(next, last)) return signers;
+    const signer = authorities.find((authority) => hasSigned(authority, last));
+    if (signer !== undefined || next === undefined || !hasSigned(next, last)) return signer;
     last = next;
   }
-  return [];
-}
-
-function lifetimeOf({ validFrom, validTo }: X509Certificate): Lifetime {
-  return { notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
+  return undefined;
 }
 
 function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
@@ -106,7 +99,8 @@ function factsOf(certificate: X509Certificate, signer: X509Certificate): Certifi
     ...(commonName && { commonName }),
     fingerprint: fingerprintOf(certificate),
     signer: fingerprintOf(signer),
-    ...lifetimeOf(certificate),
+    notBeforeMs: Date.parse(certificate.validFrom),
+    notAfterMs: Date.parse(certificate.validTo),
     names: namesOf(certificate),
   };
 }

@@ -78,11 +78,8 @@ export type ObservedLogin =
   | {
       readonly kind: 'present';
       readonly isOwn: boolean;
-      /** An operator wrote it, and no cluster owns it. */
+      /** An operator wrote it, and it has no owner. */
       readonly isOrphan?: true;
-      /** The claims that co-own it. */
-      readonly claimUids?: readonly string[];
-      readonly usernames?: readonly string[];
       readonly problem?: string;
     };
 

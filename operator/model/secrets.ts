@@ -2,18 +2,13 @@
 // certificates, which stay in operator/kube.
 import type { ObjectMeta } from '../api/meta.ts';
 
-export interface Lifetime {
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-}
-
-export interface CertificateFacts extends Lifetime {
+export interface CertificateFacts {
   /** SHA-256 of the certificate, hexadecimal. */
   readonly fingerprint: string;
   /** Fingerprint of the trusted CA that it chains to. */
   readonly signer: string;
-  /** Set if that CA ends first. `notAfterMs` is then the CA's end. */
-  readonly authority?: Lifetime;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
   /** Undefined if its subject has none. */
   readonly commonName?: string;
   /** The DNS names and IP addresses that it is valid for. */
@@ -29,12 +24,8 @@ export type ObservedSecret =
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
-      /** An operator wrote it, and no cluster owns it. */
+      /** An operator wrote it, and it has no owner. */
       readonly isOrphan?: true;
-      /** The claims that co-own it. */
-      readonly claimUids?: readonly string[];
-      /** The record of api/usernames.ts. */
-      readonly usernames?: readonly string[];
       /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
       /** Fingerprint of its template, if the operator issued it. */

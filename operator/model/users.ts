@@ -73,8 +73,6 @@ export type UserIssuer =
 export interface UserSecrets {
   readonly secret: Unread | UserSecret;
   readonly given?: GivenPassword;
-  /** The record of api/usernames.ts; undefined without its Secret. */
-  readonly usernames?: readonly string[] | undefined;
   /** The Secret that members mount for the client port. */
   readonly server?: ObservedSecret;
   /** The operator's client certificate. In a rotation, users change their CA when it does. */
@@ -108,7 +106,7 @@ export interface SecretWrite {
 export type UserAct =
   | { readonly kind: 'addUserFinalizer' | 'removeUserFinalizer'; readonly event: EventText }
   | SecretWrite
-  | Extract<Action, { readonly kind: 'applyCertificate' | 'changeAuth' | 'recordUsernames' }>;
+  | Extract<Action, { readonly kind: 'applyCertificate' | 'changeAuth' }>;
 
 export interface UserStep {
   /** Executed in order, up to the first failure. */

@@ -18,6 +18,7 @@ import type { Plan } from '../../operator/reconcile/plan.ts';
 import { withAttempt } from '../../operator/reconcile/view/failures.ts';
 import { withOutcome } from '../../operator/reconcile/view/outcomes.ts';
 import { applied } from '../support/managed-fields.ts';
+import { mergePatch } from '../support/merge-patch.ts';
 import { memberOf, type Process, Violation } from './etcd-model.ts';
 import { isForeign } from './meddling.ts';
 import { adoptObject } from './restored-objects.ts';
@@ -51,7 +52,11 @@ export function execute(
     if (index === interference.diesAfter) return died(world, trace);
     const { chain, kind, event } = action;
     if (chain !== undefined && ended.has(chain)) continue;
-    const problem = attempt(world, action, interference.failureChance);
+    const isStale = seen.metadata.resourceVersion !== world.api.cluster?.metadata.resourceVersion;
+    const problem =
+      kind === 'fillSpec' && isStale
+        ? 'conflict'
+        : attempt(world, action, interference.failureChance);
     trace.push(`${kind}: ${event.message}${problem === undefined ? '' : ` (${problem})`}`);
     const refusal = problem === undefined ? undefined : refusalOf(problem);
     world.outcomes = withAttempt(world.outcomes, action, {
@@ -114,6 +119,9 @@ function writeStatus({ api }: World, plan: Plan, seen: EtcdCluster): void {
 export function perform(world: World, action: Action): string | undefined {
   const { api, etcd, nowMs } = world;
   switch (action.kind) {
+    case 'fillSpec':
+      api.editSpec((spec) => mergePatch(spec, action.spec));
+      return undefined;
     case 'addFinalizer':
       return setFinalizers(world, [CLUSTER_FINALIZER]);
     case 'removeFinalizer':
@@ -210,10 +218,6 @@ function performOther(world: World, action: Action): string | undefined {
     }
     case 'adoptObject':
       return adoptObject(world, action);
-    case 'deleteSecret':
-      api.secrets.delete(action.name);
-      world.users.secrets.delete(action.name);
-      return undefined;
     case 'deleteService':
       // Services have no UID in this model.
       api.services.delete(action.name);
@@ -235,7 +239,6 @@ function performOther(world: World, action: Action): string | undefined {
       return undefined;
     case 'createLogin':
       world.users.secrets.set(action.metadata.name, `made-${api.writes}`);
-      world.users.owners = { owner: api.cluster?.metadata.uid };
       return undefined;
     case 'changeAuth':
       return etcd.hasQuorum() ? changeAuth(world, action.change) : 'no leader';

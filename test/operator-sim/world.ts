@@ -32,7 +32,6 @@ import type {
   StatusResult,
 } from '../../operator/model/observed.ts';
 import type { Outcomes } from '../../operator/model/outcome.ts';
-import { withCompleteSpec } from '../../operator/reconcile/lifecycle/complete-spec.ts';
 import { ApiModel, type ApiSnapshot } from './api-model.ts';
 import { EtcdModel } from './etcd-model.ts';
 import { MemberFiles } from './member-files.ts';
@@ -191,6 +190,7 @@ export class World {
     this.answeredVersion = versions.sort()[0] ?? this.answeredVersion;
     const isFound = this.#isLeaderFound() && !this.hasNoEndpoints();
     const isReachable = isFound && isLetIn(this);
+    const auth = observeUsers(this, isFound);
     // Informers know objects by their label.
     const service = (name: string): Service | undefined =>
       seen.services.find(
@@ -205,7 +205,7 @@ export class World {
       .filter((pod) => isSought(pod, cluster, seen.members))
       .map((pod) => this.#placed(pod));
     const [headlessService, clientService] = [service('main-peers'), service('main-client')];
-    const objects = withCompleteSpec({
+    return {
       cluster: seen.cluster,
       members: seen.members,
       pods: pods.filter((pod) => !isStray(pod)),
@@ -219,19 +219,15 @@ export class World {
       backups: [...this.backups.values()],
       schedules: this.schedules,
       hasPolicyApi: true,
-    });
-    const auth = observeUsers(this, objects.cluster, isFound);
-    return {
-      ...objects,
-      secrets: observeSecrets(this, objects.cluster),
-      logins: observeLogins(this, objects.cluster),
+      secrets: observeSecrets(this),
+      logins: observeLogins(this),
       ...(auth === undefined ? {} : { auth }),
       usernames: this.users.usernames,
       ...(isReachable && { markedUsers: { kind: 'known', names: [...this.users.marks] } }),
       clusterDomain: 'cluster.local',
       memberList: isReachable ? this.#ownList() : this.#otherList(),
       statuses,
-      loaded: this.#loaded(objects.cluster),
+      loaded: this.#loaded(seen.cluster),
       outcomes: this.outcomes,
       ...(isReachable ? { alarms: this.#alarms() } : {}),
     };

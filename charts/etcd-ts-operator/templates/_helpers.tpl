@@ -18,10 +18,8 @@
 {{ .Release.Name }}-{{ include "etcd-ts-operator.name" . }}
 {{- end }}
 
-{{/* The selector of a Deployment cannot change, so an existing one keeps its name there. */}}
 {{- define "etcd-ts-operator.selectorLabels" -}}
-{{- $live := lookup "apps/v1" "Deployment" .Release.Namespace (include "etcd-ts-operator.fullname" .) -}}
-app.kubernetes.io/name: {{ dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" (include "etcd-ts-operator.name" .) $live }}
+app.kubernetes.io/name: {{ include "etcd-ts-operator.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
@@ -82,10 +80,9 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
 {{- if .Values.rbac.secrets }}
-{{- /* With OwnerReferencesPermissionEnforcement, as on OpenShift, adding an owner needs the verb delete. */}}
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch, delete]
+  verbs: [get, create, patch]
 - apiGroups: [cert-manager.io]
   resources: [certificates]
   verbs: [get, create, patch]
