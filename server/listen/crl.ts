@@ -48,16 +48,16 @@ export function parseLists(file: Uint8Array): RevokedSerials {
 
 /**
  * Two CAs may use the same serial, so a CA's own lists decide. etcd: without one, a serial is
- * revoked whoever lists it. That holds only for a leaf here, or one list could revoke its own CA.
+ * revoked whoever lists it. `anyList` asks for that.
  */
 export function isRevoked(
   revoked: RevokedSerials,
   { issuer, serial }: CertificateId,
-  isLeaf: boolean,
+  anyList: boolean,
 ): boolean {
   return (
     revoked.get(issuer)?.has(serial) ??
-    (isLeaf && revoked.values().some((list) => list.has(serial)))
+    (anyList && revoked.values().some((list) => list.has(serial)))
   );
 }
 

@@ -45,7 +45,7 @@ export class Revocations {
   /** Why the certificate is refused; undefined if neither it nor an issuer is revoked. */
   problemOf(leaf: DetailedPeerCertificate): string | undefined {
     this.#refresh();
-    return this.#problemOf(idsOf(leaf));
+    return this.#problemOf(idsOf(leaf), 'new');
   }
 
   /** Destroys the socket as soon as the certificate or an issuer is revoked. */
@@ -90,7 +90,7 @@ export class Revocations {
 
   #closeRevoked(): void {
     for (const [socket, chain] of this.#open) {
-      const error = this.#problemOf(chain);
+      const error = this.#problemOf(chain, 'open');
       if (error === undefined || socket.destroyed) continue;
       const address = printAddress(socket.remoteAddress, socket.remotePort);
       this.#logger.warn('closed the connection of a revoked certificate', {
@@ -101,8 +101,11 @@ export class Revocations {
     }
   }
 
-  #problemOf(chain: Chain): string | undefined {
-    const found = chain.find((id, place) => isRevoked(this.#revoked, id, place === 0));
+  /** A leaf may have its own CA's serial. Revoking it must not close all open connections. */
+  #problemOf(chain: Chain, connection: 'new' | 'open'): string | undefined {
+    const found = chain.find((id, place) =>
+      isRevoked(this.#revoked, id, place === 0 || connection === 'new'),
+    );
     return found && `transport: certificate serial ${found.serial.toLowerCase()} revoked`;
   }
 }

@@ -62,11 +62,14 @@ async function start(list: string | Buffer) {
   return { dial, logged };
 }
 
-it("does not take a leaf's serial for that of its own CA", async () => {
+it("keeps open connections if a leaf has its CA's serial, but refuses new ones as etcd does", async () => {
   const twin = makeLeaf(middle, { serial: '0c' });
-  const { dial } = await start(makeList(middle, ['0c']));
+  const { dial } = await start(makeList(middle, []));
   const sockets = [dial(below), dial({ ...twin, cert: twin.cert + middle.cert })];
-  expect(await Promise.all(sockets.map(isServed))).toEqual([true, false]);
+  expect(await Promise.all(sockets.map(isServed))).toEqual([true, true]);
+  write('crl', makeList(middle, ['0c']));
+  await until('a closed connection', () => sockets[1].destroyed);
+  expect(await Promise.all([sockets[0], dial(below)].map(isServed))).toEqual([true, false]);
 });
 
 it('closes the idle connections of a revoked certificate or issuer, and no other', async () => {
