@@ -33,14 +33,15 @@ type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | '
 const PROBLEMS: Readonly<Record<Exclude<Kinship, 'sibling'>, string>> = {
   ahead: 'it has served, but nothing shows that it did so after this restore',
   otherData: 'it was restored from other data, or with another --bump-revision',
-  earlier: 'it has the data from before this restore',
+  earlier: 'it has the data from before this restore, or its cluster has removed this member',
   otherId: 'it has missed this restore, or was restored from other data or with other flags',
 };
 
 const ADVICE =
-  'if the machines that serve have the right data, restore only that machine in the same way, or ' +
-  'run etcdctl member replace on it; if none has served yet, restore the same file with the same ' +
-  'flags and release of etcdutl on all; otherwise start the stopped members (docs/restore.md)';
+  'never restore a machine that serves the right data; restore those that do not serve, which may ' +
+  'include this one, from the same file with the same flags and release of etcdutl, or run etcdctl ' +
+  'member replace on them; if a cluster has served and has lost its quorum, start its stopped ' +
+  'members instead (docs/restore.md)';
 
 export class FounderCheck {
   readonly #member: Restored;
