@@ -40,7 +40,12 @@ it('collects dead buffers while they are young, with much memory and without los
       [least, most] = [Math.min(least, bytes), Math.max(most, bytes)];
     }
     console.log(most - least, tag === cachedDataVersionTag());`;
-  const flags = ['--no-concurrent-array-buffer-sweeping', '--input-type=module'];
+  // Marking that is under way keeps the buffers of that time, which a busy machine stretches.
+  const flags = [
+    '--no-concurrent-array-buffer-sweeping',
+    '--no-incremental-marking',
+    '--input-type=module',
+  ];
   const printed = await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT });
   expect(Number.parseInt(printed, 10)).toBeLessThan(1.5 * YOUNG_BUFFER_BYTES);
   expect(printed).toContain('true');
