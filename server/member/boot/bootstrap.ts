@@ -13,6 +13,7 @@ import {
 } from '../../cluster/bootstrap.ts';
 import type { Member } from '../../cluster/member.ts';
 import { formatId, isStarted } from '../../cluster/member.ts';
+import { hasPublished } from '../../cluster/restored-founders.ts';
 import {
   type Asker,
   ClusterQuestionError,
@@ -90,7 +91,7 @@ async function refuseSecondStart(
     const urls = others.flatMap((member) => member.peerUrls).sort();
     const remote = await fetchMembers(peerClient, urls, FOUNDING_QUESTION_MS);
     const known = remote.members.find(({ id }) => id === memberId);
-    if (known !== undefined && known.clientUrls.length > 0) {
+    if (known !== undefined && hasPublished(known)) {
       throw new StartError(`member ${memberId.toString(16)} has already been bootstrapped`);
     }
   } catch (error) {
