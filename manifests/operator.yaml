@@ -130,6 +130,7 @@ rules:
       - get
       - create
       - patch
+      - delete
   - apiGroups:
       - cert-manager.io
     resources:
@@ -331,6 +332,11 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 1
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 25%
   selector:
     matchLabels:
       app.kubernetes.io/name: etcd-ts-operator

@@ -43,7 +43,7 @@ archive: {}
 # -- Resources and Pod settings of the Pods that save and restore backups (default: those of the members).
 backupPods: {}
 # -- Service for clients: type, labels, annotations, nodePort, loadBalancerClass, loadBalancerSourceRanges,
-# externalTrafficPolicy, ports, ipFamilyPolicy, ipFamilies.
+# externalTrafficPolicy, trafficDistribution, ports, ipFamilyPolicy, ipFamilies.
 service: {}
 # -- A Service for each member: type (LoadBalancer), labels, annotations, loadBalancerClass, loadBalancerSourceRanges,
 # externalTrafficPolicy, advertisedHost, advertisedPort. None when empty; type alone is enough.

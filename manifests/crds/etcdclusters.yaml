@@ -5025,15 +5025,14 @@ spec:
                 tls:
                   type: object
                   description: >-
-                    Encryption. In a new cluster, the operator sets auto for a port without a
-                    section. Removing a section changes nothing: the operator writes it again.
+                    Encryption. A port without a section keeps its scheme, and uses TLS in a new
+                    cluster.
                   properties:
                     default:
                       type: string
                       description: >-
-                        What a port without a section gets (default: Auto). The operator sets
-                        PlainText for a cluster that already runs in plain text. It never turns TLS
-                        off.
+                        What a port without a section gets in a new cluster (default: Auto). It
+                        never turns TLS off.
                       enum:
                         - Auto
                         - PlainText
@@ -5050,8 +5049,7 @@ spec:
                           type: boolean
                           description: >-
                             The operator creates a certificate authority and certificates, and
-                            renews them. The operator sets this field if the port has no other
-                            source, and removes it if it has one.
+                            renews them. This is the default for a port without another source.
                         secretRef:
                           type: object
                           description: >-
@@ -5157,8 +5155,7 @@ spec:
                           type: boolean
                           description: >-
                             The operator creates a certificate authority and certificates, and
-                            renews them. The operator sets this field if the port has no other
-                            source, and removes it if it has one.
+                            renews them. This is the default for a port without another source.
                         secretRef:
                           type: object
                           description: >-
@@ -5229,7 +5226,7 @@ spec:
                       type: boolean
                       description: >-
                         Enables authentication. Only false disables it again, which keeps users and
-                        roles.
+                        roles. Without this field it stays as the data has it.
                     endRevokedStreams:
                       type: boolean
                       description: >-
@@ -7116,6 +7113,13 @@ spec:
                       enum:
                         - Cluster
                         - Local
+                    trafficDistribution:
+                      type: string
+                      description: Prefers members near the client. Needs Kubernetes 1.31.
+                      enum:
+                        - PreferClose
+                        - PreferSameZone
+                        - PreferSameNode
                     ports:
                       type: array
                       description: >-

@@ -305,7 +305,9 @@ spec:
                   format: int64
                 username:
                   type: string
-                  description: Name of the user in etcd.
+                  description: >-
+                    Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a
+                    certificate for its name.
                   maxLength: 253
                 secretName:
                   type: string

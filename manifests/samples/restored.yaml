@@ -1,4 +1,4 @@
-# A cluster that starts from the backup before-upgrade (backup-to-volume.yaml).
+# A cluster that starts from the backup before-upgrade (backup-to-volume.yaml). Release the volumes of an earlier one first.
 apiVersion: etcd-ts.io/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -24,8 +24,14 @@ export const USER_FINALIZER = 'etcd-ts.io/user';
 const OWN_SECRET_MESSAGE =
   'the operator creates a Secret of this name itself; rename yours, or set spec.secretName in a new EtcdUser';
 
-export function usernameOf({ metadata, spec }: EtcdUser): string {
+export function wantedUsername({ metadata, spec }: EtcdUser): string {
   return spec.username ?? metadata.name;
+}
+
+/** The name in etcd, which has a suffix if a deleted user had the wanted one (usernames.ts). */
+export function usernameOf(user: EtcdUser): string {
+  const [wanted, recorded] = [wantedUsername(user), user.status?.username];
+  return recorded?.startsWith(`${wanted}~`) ? recorded : wanted;
 }
 
 export function userSecretName({ metadata, spec }: EtcdUser): string {

@@ -152,6 +152,7 @@ export interface Service {
     readonly loadBalancerClass?: string;
     readonly loadBalancerSourceRanges?: readonly string[];
     readonly externalTrafficPolicy?: string;
+    readonly trafficDistribution?: string;
   };
 }
 

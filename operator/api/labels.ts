@@ -61,6 +61,12 @@ export const ANNOTATION_ADOPTED_FROM = 'etcd-ts.io/adopted-from';
 /** On a claim: the URL schemes that its member accepts from clients, and from peers. */
 export const ANNOTATION_CLIENT_SCHEME = 'etcd-ts.io/client-scheme';
 export const ANNOTATION_PEER_SCHEME = 'etcd-ts.io/peer-scheme';
+/** On a claim: whether the operator has enabled authentication in its data. */
+export const ANNOTATION_AUTH_ENABLED = 'etcd-ts.io/auth-enabled';
+/** On a claim: the name in spec.auth.rootSecretRef. */
+export const ANNOTATION_ROOT_SECRET = 'etcd-ts.io/root-secret';
+/** On a Secret: the names in the certificates of EtcdUsers (usernames.ts). */
+export const ANNOTATION_USERNAMES = 'etcd-ts.io/usernames';
 /** On a claim whose contents a restore in place has written and verified. */
 export const ANNOTATION_RESTORED = 'etcd-ts.io/restored';
 /** On a Pod that restores a backup: the UID of the volume that it fills. */

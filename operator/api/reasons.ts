@@ -78,7 +78,7 @@ export const CONDITION_REASONS = {
   ScalingOut: 'A member is being added: as a learner first, as a voter once it has caught up.',
   ScalingIn: 'A member is being removed.',
   VolumesAmbiguous:
-    'There are volumes of more than one earlier cluster of this name. The message lists them by age, with the commands that delete them.',
+    'There are volumes of several earlier clusters of this name, or of one beside spec.bootstrap.restore. The message has the commands that choose.',
   TakingOver: 'A takeover is checking the source, adding members, handing over or aborting. Wait.',
   TakeoverWaiting: 'A takeover waits for you; the message names the next step.',
   TakeoverBlocked: 'A takeover cannot go on; the message names each obstacle and its remedy.',
@@ -281,8 +281,6 @@ export const EVENT_REASONS = {
   PodNotCreated:
     'The API server refuses to create a Pod (a quota, a policy, a webhook). The operator retries.',
   PodDeleted: 'A Pod was deleted; the message says why.',
-  SpecCompleted:
-    'The operator wrote the defaults of spec.tls into the spec, or wrote again what it had lost.',
   PodUpdated: 'Labels or annotations of a running Pod were changed.',
   VolumeCreated: 'A PersistentVolumeClaim was created.',
   VolumeNotCreated: 'The API server refuses to create a volume. The operator retries.',
@@ -305,7 +303,7 @@ export const EVENT_REASONS = {
   CertificateIssued: 'A Secret got a new certificate, or another CA to trust.',
   SecretCreated: 'A Secret with a password was created.',
   SecretUpdated:
-    'The endpoint or the keys of spec.secretKeys were written to the Secret of an EtcdUser.',
+    'The endpoint or the keys of spec.secretKeys were written to the Secret of an EtcdUser, or its name was recorded.',
   AuthEnabled: 'Authentication was enabled.',
   AuthDisabled: 'Authentication was disabled.',
   KeysDeleted: 'The keys of a deleted EtcdUser were deleted (whenDeleted: Delete).',
@@ -328,7 +326,10 @@ export const EVENT_REASONS = {
   Defragmented: 'The operator requested defragmentation of a member.',
   NameTaken: 'An object that the operator did not create has a name it needs; it is left alone.',
   WriteRefused: 'The API server refuses to write an object; the message says which and why.',
-  ObjectAdopted: 'An object that was restored without its owner was taken over.',
+  SecretDeleted:
+    'A Secret that the volumes of an earlier cluster had kept was deleted, since this one started without their data.',
+  ObjectAdopted:
+    'An object without an owner was taken over, or the volumes became co-owners of a Secret.',
   Waiting:
     'The operator has waited for something, or retried it, for 45 seconds. The message has the reasons of the conditions and the last error. Repeated when that changes, and every 30 minutes. On an EtcdBackup or EtcdUser: once, when the wait begins.',
   ReadFailed: 'The operator cannot read an object of the cluster from the API server.',

@@ -65,6 +65,9 @@ export const SERVICE_SCHEMA: Schema = record(
       PORT,
     ),
     ...FROM_OUTSIDE,
+    trafficDistribution: text('Prefers members near the client. Needs Kubernetes 1.31.', {
+      enum: ['PreferClose', 'PreferSameZone', 'PreferSameNode'],
+    }),
     ports: keyedList(
       'Additional ports, like those of sidecars. The port client (2379) always exists.',
       EXTRA_PORT,

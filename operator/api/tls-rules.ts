@@ -1,5 +1,5 @@
 // Validation rules for spec.tls: each port has one source of certificates. `auto` may stand beside
-// another source, since a manifest is merged into the section that the operator has filled in.
+// another source, since a manifest is merged into the section that release 0.8.0 has written.
 import type { Rule } from './rule.ts';
 import { SURFACES, type Surface } from './tls.ts';
 

@@ -1,7 +1,4 @@
 // The schema of spec.tls: for each port of the members, where its certificates come from.
-//
-// The sections have no defaults in the schema. The operator would own those of a section that it
-// fills in, and a server-side apply, as by Helm 4, could not change them.
 import { DEFAULTS } from './defaults.ts';
 import { LIST_ITEMS_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
@@ -13,7 +10,7 @@ const SOURCES: Readonly<Record<string, Schema>> = {
     'Whether the port uses TLS (default: true). A running cluster is changed without a failed call.',
   ),
   auto: flag(
-    'The operator creates a certificate authority and certificates, and renews them. The operator sets this field if the port has no other source, and removes it if it has one.',
+    'The operator creates a certificate authority and certificates, and renews them. This is the default for a port without another source.',
   ),
   secretRef: record(
     'A Secret in the same namespace with tls.crt, tls.key and ca.crt. Renewed files are read without a restart.',
@@ -53,10 +50,10 @@ const SOURCES: Readonly<Record<string, Schema>> = {
 const NAME_PATTERN = '^(([*][.])?[-a-zA-Z0-9]+([.][-a-zA-Z0-9]+)*|[0-9a-fA-F:.]+)$';
 
 export const TLS_SCHEMA: Schema = record(
-  'Encryption. In a new cluster, the operator sets auto for a port without a section. Removing a section changes nothing: the operator writes it again.',
+  'Encryption. A port without a section keeps its scheme, and uses TLS in a new cluster.',
   {
     default: text(
-      'What a port without a section gets (default: Auto). The operator sets PlainText for a cluster that already runs in plain text. It never turns TLS off.',
+      'What a port without a section gets in a new cluster (default: Auto). It never turns TLS off.',
       { enum: ['Auto', 'PlainText'] },
     ),
     client: record('The port for clients.', {

@@ -10,16 +10,6 @@ export type Surface = (typeof SURFACES)[number];
 
 type TlsSpec = NonNullable<EtcdClusterSpec['tls']>;
 
-/** What the operator writes into a spec, as a merge patch. */
-export type SpecFill = Pick<EtcdClusterSpec, 'auth'> & { readonly tls?: TlsFill };
-
-/** A merge patch of spec.tls, in which null removes `auto`. */
-export type TlsFill = Pick<TlsSpec, 'default'> & {
-  readonly [Port in Surface]?: Omit<NonNullable<TlsSpec[Port]>, 'auto'> & {
-    readonly auto?: boolean | null;
-  };
-};
-
 /** The steps of a CA rotation; see reconcile/tls/ca-rotation.ts. */
 export const ROTATION_PHASES = ['Overlap', 'Reissue', 'Retire'] as const;
 export type RotationPhase = (typeof ROTATION_PHASES)[number];
@@ -145,13 +135,6 @@ export function secretsOf(cluster: EtcdCluster): readonly string[] {
   ];
   // One Secret may serve both ports.
   return [...new Set(all)];
-}
-
-/** The Secrets that peers would get, while it is undecided whether they move to TLS. */
-export function soughtPeerSecrets({ metadata, spec: { tls } }: EtcdCluster): readonly string[] {
-  if (tls?.peer !== undefined || tls?.default === 'PlainText') return [];
-  const { peerCa, peer, peerClient } = tlsSecretNames(metadata.name);
-  return [peerCa, peer, peerClient];
 }
 
 /** The revocation lists that an image of Go etcd would have to read. */

@@ -24,6 +24,8 @@ export const USER_REASONS = {
     'The Secret in the message is missing or has no usable password. Correct it. The last valid password stays in effect.',
   CertificateMissing:
     'Members require a certificate, and the Secret of this EtcdUser has no valid one. The message says what the operator needs to add it.',
+  IssuerChanged:
+    'cert-manager has renewed the certificate with a CA that members do not trust yet. The operator starts a CA rotation, and then delivers it. Wait.',
   SecretKeyUnavailable:
     'The user exists, but spec.secretKeys copies a key that its Secret does not have. Certificates exist only with TLS on the client port. Enable that, or change spec.secretKeys.',
   LimitsUnsupported:

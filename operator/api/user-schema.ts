@@ -131,7 +131,9 @@ export const USER_SPEC_SCHEMA: Schema = record(
 
 export const USER_STATUS_SCHEMA: Schema = record('Last observed state of the user.', {
   observedGeneration: { ...whole('Generation of spec that was observed.'), format: 'int64' },
-  username: text('Name of the user in etcd.'),
+  username: text(
+    'Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a certificate for its name.',
+  ),
   secretName: text('Secret with its credentials.'),
   expires: text('Time until which its certificate is valid.', { maxLength: 32 }),
   usage: USAGE_SCHEMA,

@@ -4,7 +4,7 @@ import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
 import { checkCallerBlocks } from '../../lib/process/tls-problems.ts';
-import type { CertificateFacts } from '../model/secrets.ts';
+import type { CertificateFacts, Lifetime } from '../model/secrets.ts';
 import { BUNDLE_CERTIFICATES_MAX } from './limits.ts';
 
 /** The PEM data of a Secret. Missing entries are undefined. */
@@ -40,9 +40,12 @@ export function inspect({ certificate, key, authorities }: Material): Inspected 
     // Members would not start with these files.
     return failed(messageOf(error));
   }
-  const signer = findSigner(leaf, chain, bundle);
+  const [signer, ...renewed] = findSigners(leaf, chain, bundle);
   if (signer === undefined) return failed('tls.crt is not signed by ca.crt');
-  return { certificate: factsOf(leaf, signer), trusted };
+  const last = renewed.reduce((a, b) => (b.validToDate > a.validToDate ? b : a), signer);
+  const authority = last.validToDate < leaf.validToDate && lifetimeOf(last);
+  const cutShort = authority && { authority, notAfterMs: authority.notAfterMs };
+  return { certificate: { ...factsOf(leaf, signer), ...cutShort }, trusted };
 }
 
 /** The fingerprints of a PEM bundle, in order. */
@@ -73,19 +76,23 @@ function fits(certificate: X509Certificate, key: string): boolean {
   }
 }
 
-/** Follows the certificate's chain until it reaches a trusted CA. */
-function findSigner(
+/** Follows the certificate's chain until it reaches trusted CAs. A renewed CA may keep its key. */
+function findSigners(
   leaf: X509Certificate,
   chain: readonly X509Certificate[],
   authorities: readonly X509Certificate[],
-): X509Certificate | undefined {
+): readonly X509Certificate[] {
   let last = leaf;
   for (const next of [...chain, undefined]) {
-    const signer = authorities.find((authority) => hasSigned(authority, last));
-    if (signer !== undefined || next === undefined || !hasSigned(next, last)) return signer;
+    const signers = authorities.filter((authority) => hasSigned(authority, last));
+    if (signers.length > 0 || next === undefined || !hasSigned(next, last)) return signers;
     last = next;
   }
-  return undefined;
+  return [];
+}
+
+function lifetimeOf({ validFrom, validTo }: X509Certificate): Lifetime {
+  return { notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
 }
 
 function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
@@ -99,8 +106,7 @@ function factsOf(certificate: X509Certificate, signer: X509Certificate): Certifi
     ...(commonName && { commonName }),
     fingerprint: fingerprintOf(certificate),
     signer: fingerprintOf(signer),
-    notBeforeMs: Date.parse(certificate.validFrom),
-    notAfterMs: Date.parse(certificate.validTo),
+    ...lifetimeOf(certificate),
     names: namesOf(certificate),
   };
 }

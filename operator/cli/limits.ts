@@ -6,9 +6,6 @@ export const STOP_MS_MAX = 15_000;
 /** How long events may take to be written at the end. */
 export const FLUSH_MS_MAX = 3_000;
 
-/** The same after losing the Lease. Writing events is harmless, but the process must exit soon. */
-export const LOST_FLUSH_MS_MAX = 1_000;
-
 /**
  * A TLS connection has a read buffer of 64 KiB, of which it uses the first pages. In a mapping of
  * its own the rest takes no memory; in the allocator's heap it does.

@@ -1,6 +1,7 @@
 // Assembles the operator and handles its shutdown. SIGTERM lets running rounds finish, releases the
 // Lease and exits. Losing the Lease cancels all actions immediately, since another operator may be
-// active, and exits after flushing events.
+// active. The process then waits for the Lease again: a restart would have to fill its caches from
+// an API server that is slow already.
 
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -28,7 +29,7 @@ import { EtcdMembers } from '../member/etcd-members.ts';
 import { findClusterDomain } from './cluster-domain.ts';
 import type { OperatorConfig } from './flags.ts';
 import { type Listening, type Page, servePages } from './http-pages.ts';
-import { FLUSH_MS_MAX, LOST_FLUSH_MS_MAX, STOP_MS_MAX } from './limits.ts';
+import { FLUSH_MS_MAX, STOP_MS_MAX } from './limits.ts';
 import { OperatorMetrics } from './operator-metrics.ts';
 import { SYSTEM_CLOCK } from './system-clock.ts';
 import { buildUsers, clustersWithUsers } from './user-loop.ts';
@@ -60,13 +61,11 @@ export async function runOperator(
     signal: ended.signal,
     onRecord: ({ type, reason }) => metrics.countEvent(type, reason),
   });
-  const gate = { isActing: false };
   const store = new ObjectStore({
     api,
     namespace: config.watchNamespace,
     log,
     onChange: (namespace, name) => {
-      if (!gate.isActing) return;
       controller.enqueue({ namespace, name });
       backups.enqueue({ namespace, name });
       users.enqueue({ namespace, name });
@@ -77,6 +76,8 @@ export async function runOperator(
   const controller = buildController(parts, kube);
   const users = buildUsers({ ...parts, kube }, loopLog(log));
   const backups = buildBackups(parts);
+  const loops = [controller, backups, users];
+  for (const loop of loops) loop.abort();
   const listening = await serve(config, {
     '/healthz': () => OK,
     // A standby is ready too: its caches are synced, and it can take over immediately.
@@ -103,23 +104,16 @@ export async function runOperator(
     if (stop.aborted) return 0;
     log('info', 'caches synced', { clusters: store.caches.EtcdCluster.size });
     const act = (): void => {
-      gate.isActing = true;
+      for (const loop of loops) loop.resume();
       for (const { metadata } of store.caches.EtcdCluster.all()) {
         controller.enqueue({ namespace: metadata.namespace ?? 'default', name: metadata.name });
       }
       for (const key of store.clustersWithBackups()) backups.enqueue(key);
       for (const key of clustersWithUsers(parts)) users.enqueue(key);
     };
-    return await lead({
-      config,
-      loops: [controller, backups, users],
-      election,
-      events,
-      metrics,
-      log,
-      stop,
-      act,
-    });
+    const leading = { config, loops, election, events, metrics, log, stop, act };
+    while (await lead(leading)) log('error', 'the lease was lost');
+    return 0;
   } finally {
     ended.abort();
     members.close();
@@ -225,10 +219,11 @@ interface Leading {
   readonly act: () => void;
 }
 
-async function lead(parts: Leading): Promise<number> {
+/** One term as the leader. Resolves with true if it ends because the Lease was lost. */
+async function lead(parts: Leading): Promise<boolean> {
   const { config, loops, election, events, metrics, log, stop, act } = parts;
   if (config.leaderElect) await election.acquire(stop);
-  if (stop.aborted) return 0;
+  if (stop.aborted) return false;
   log('info', 'starting the controllers');
   metrics.setLeader(true);
   act();
@@ -239,10 +234,7 @@ async function lead(parts: Leading): Promise<number> {
   metrics.setLeader(false);
   if (isLost) {
     for (const loop of loops) loop.abort();
-    log('error', 'the lease was lost');
-    await Promise.race([events.flush(), pause(LOST_FLUSH_MS_MAX, renewing.signal)]);
-    renewing.abort();
-    return 1;
+    return true;
   }
   log('info', 'stopping');
   const ended = Promise.all(loops.map((loop) => loop.stop()));
@@ -252,7 +244,7 @@ async function lead(parts: Leading): Promise<number> {
   await lost;
   await election.release();
   log('info', 'stopped');
-  return 0;
+  return false;
 }
 
 async function serve(

@@ -7,6 +7,7 @@ import { isTakingOver, sourceRootOf, sourceTlsOf, takeoverSpecOf } from '../api/
 import { encryptionOf } from '../api/tls.ts';
 import type { Account, ObservedAuth } from '../model/auth.ts';
 import type { MemberLogin, Observed, ObservedObjects } from '../model/observed.ts';
+import { asksData } from '../reconcile/lifecycle/running-schemes.ts';
 
 /** etcd's errors for a call with no user or the wrong one. */
 const REFUSALS: readonly string[] = [
@@ -58,8 +59,8 @@ export function sourceLoginOf(cluster: EtcdCluster): MemberLogin {
 }
 
 /**
- * Queries clusters with authentication, and clusters that refuse the operator, since a refusal
- * alone is inconclusive.
+ * Queries clusters with authentication, data that may have it, and clusters that refuse the
+ * operator, since a refusal alone is inconclusive.
  */
 export async function observeAuth(
   seen: Pick<Observed, 'cluster' | 'memberList' | 'statuses'>,
@@ -72,7 +73,8 @@ export async function observeAuth(
   );
   const isRefused = messages.some((text) => REFUSALS.some((refusal) => text.includes(refusal)));
   const isManaged = hasAuth(cluster) && cluster.status?.clusterID !== undefined;
-  if (!isManaged && !isRefused) return undefined;
+  const isNew = asksData(cluster) && memberList.kind === 'known';
+  if (!isManaged && !isNew && !isRefused) return undefined;
   try {
     return await ask(accountsOf(seen));
   } catch (cause) {

@@ -38,16 +38,14 @@ export class RoundLoop {
   readonly #running: Set<Promise<void>>;
   /** Running rounds that no longer count as workers, because their members were slow. */
   readonly #aside: Set<string> = new Set();
-  readonly #stopping: AbortController;
-  readonly #ending: AbortController;
+  #stopping: AbortController = new AbortController();
+  #ending: AbortController = new AbortController();
 
   constructor(options: LoopOptions, run: RunRound) {
     this.#options = options;
     this.#runRound = run;
     this.#queue = new WorkQueue(options.clock, () => this.#fill(), options.queueListener);
     this.#running = new Set();
-    this.#stopping = new AbortController();
-    this.#ending = new AbortController();
   }
 
   get queue(): WorkQueue {
@@ -76,6 +74,13 @@ export class RoundLoop {
     this.#stopping.abort();
     this.#ending.abort();
     this.#queue.close();
+  }
+
+  /** Accepts work again after `abort`. The rounds that it canceled keep their aborted signals. */
+  resume(): void {
+    this.#stopping = new AbortController();
+    this.#ending = new AbortController();
+    this.#queue.open();
   }
 
   #fill(): void {

@@ -16,6 +16,7 @@ import type {
   ObservedObjects,
   StatusResult,
 } from '../model/observed.ts';
+import { withCompleteSpec } from '../reconcile/lifecycle/complete-spec.ts';
 import type { Plan } from '../reconcile/plan.ts';
 import { unobservedStatus } from '../reconcile/status/waits.ts';
 import { startsFromEarlierData } from '../reconcile/users/former-users.ts';
@@ -69,7 +70,7 @@ export async function runRound(
     return { kind: 'gone' };
   }
   const objects = await withDeadlines(ports.clock, signals.stopping, (within) =>
-    ports.kube.complete(cached, within(KUBE_READ_DEADLINE_MS)),
+    ports.kube.complete(withCompleteSpec(cached), within(KUBE_READ_DEADLINE_MS)),
   ).catch(async (cause: unknown) => {
     if (!signals.stopping.aborted) await reportUnread(ports, cached.cluster, cause, signals.ending);
     throw cause;

@@ -10,10 +10,11 @@ import { canonicalJson } from '../api/hash.ts';
 import { type EventText, normal, warning } from '../model/action.ts';
 import type { ClusterKey, MemberEndpoint } from '../model/observed.ts';
 import type { KnownUser, UserAct, UserSecrets, UserStep } from '../model/users.ts';
+import { withCompleteSpec } from '../reconcile/lifecycle/complete-spec.ts';
 import { hasPassword, keepSecret } from '../reconcile/users/credentials.ts';
 import { accountOf, judgeUser, planUser, unavailable } from '../reconcile/users/plan.ts';
 import { hasTenancy } from '../reconcile/users/tenancy.ts';
-import { problemWithTls } from '../reconcile/users/user-certificate.ts';
+import { hasIssuerChanged, problemWithTls } from '../reconcile/users/user-certificate.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   KUBE_ACTION_DEADLINE_MS,
@@ -74,7 +75,8 @@ export async function runUserRound(
 ): Promise<RoundResult> {
   const { users: all, ...seen } = ports.users.observe(key);
   if (all.length === 0) return { kind: 'gone' };
-  const objects = ports.kube.observe(key);
+  const stored = ports.kube.observe(key);
+  const objects = stored && withCompleteSpec(stored);
   const endpoints = objects === undefined ? [] : endpointsOf(objects);
   let acts = 0;
   const authenticated = findCondition(seen.cluster?.status?.conditions, 'Authenticated');
@@ -82,7 +84,11 @@ export async function runUserRound(
   let failure: { readonly action: string; readonly cause: unknown } | undefined;
   for (const user of all) {
     if (signals.stopping.aborted) return { kind: 'stopped', acts };
-    const work = { known: { ...seen, user, all }, endpoints, signals };
+    const work = {
+      known: { ...seen, ...(objects && { cluster: objects.cluster }), user, all },
+      endpoints,
+      signals,
+    };
     try {
       const done = await reconcileUser(ports, work);
       acts += done;
@@ -154,8 +160,13 @@ async function carryOut(ports: UserRoundPorts, work: Work, step: UserStep): Prom
  */
 function stateOf(seen: KnownUser & UserSecrets, nowMs: number): string {
   const { cluster, secret, given } = seen;
-  const work = [keepSecret(seen, nowMs).length, problemWithTls(seen, nowMs)];
-  return JSON.stringify([cluster?.status?.clusterID, secret, given, work]);
+  const work = [
+    keepSecret(seen, nowMs).length,
+    problemWithTls(seen, nowMs),
+    hasIssuerChanged(seen, nowMs),
+  ];
+  const isNamed = seen.usernames?.includes(`${seen.user.status?.username}*`);
+  return JSON.stringify([cluster?.status?.clusterID, secret, given, work, isNamed]);
 }
 
 async function perform(ports: UserRoundPorts, work: Work, act: UserAct): Promise<void> {

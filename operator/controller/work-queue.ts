@@ -128,6 +128,10 @@ export class WorkQueue {
     this.#failures.delete(key);
   }
 
+  open(): void {
+    this.#isClosed = false;
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const key of [...this.#waiting.keys()]) this.#stopWaiting(key);

@@ -17,9 +17,10 @@ import type { EventRecorder } from './event-recorder.ts';
 import { KubeError } from './kube-error.ts';
 import type { LoginSecrets } from './login-secrets.ts';
 import type { ObjectStore } from './object-store.ts';
-import { adoptObject, findVolumeUsers, isStrayPod, withLiveDeletion } from './orphans.ts';
+import { adoptOrDelete, findVolumeUsers, isStrayPod, withLiveDeletion } from './orphans.ts';
 import { StrayMembers } from './stray-members.ts';
 import type { TlsSecrets } from './tls-secrets.ts';
+import { recordUsernames } from './usernames.ts';
 
 export interface ClusterObjectsParts {
   readonly store: ObjectStore;
@@ -78,6 +79,9 @@ export class ClusterObjects {
       ({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] === RESTORE_COMPONENT,
     );
     const checkPod = pods.find(({ metadata }) => metadata.name === checkPodName(name));
+    const users = caches.EtcdUser.ofCluster(namespace, name).filter(
+      ({ metadata }) => metadata.deletionTimestamp === undefined,
+    );
     const takeover = { agentImage: this.#agentImage, checkPod, services: [] };
     return {
       ...withValidSpec(cluster),
@@ -98,9 +102,10 @@ export class ClusterObjects {
       secrets: new Map(),
       logins: new Map(),
       ...this.#observeRestoring(cluster),
-      usernames: caches.EtcdUser.ofCluster(namespace, name)
-        .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-        .map(usernameOf),
+      usernames: users.map(usernameOf),
+      hasIssuerChanged: users.some(
+        ({ status }) => status?.conditions?.[0]?.reason === 'IssuerChanged',
+      ),
       backups: caches.EtcdBackup.ofCluster(namespace, name),
       schedules: caches.EtcdBackupSchedule.ofCluster(namespace, name),
       clusterDomain: this.#clusterDomain,
@@ -177,8 +182,13 @@ export class ClusterObjects {
     act: KubeAct,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    if (act.kind === 'adoptObject') {
-      await adoptObject(this.#store, cluster, act, signal);
+    if (
+      act.kind === 'adoptObject' ||
+      act.kind === 'deleteSecret' ||
+      act.kind === 'recordUsernames'
+    ) {
+      if (act.kind !== 'recordUsernames') await adoptOrDelete(this.#store, cluster, act, signal);
+      else await recordUsernames(this.#store.api, cluster.metadata, act, signal);
       const secret = `${cluster.metadata.namespace ?? 'default'}/${act.name}`;
       for (const known of [this.#secrets, this.#logins]) known.forget(secret);
       return undefined;

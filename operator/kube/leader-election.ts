@@ -3,7 +3,7 @@
 // not matter. A leader stops when it cannot renew within a shorter deadline, so there are never
 // two.
 //
-// When leadership is lost, the composition root exits the process, which cancels all pending work.
+// When leadership is lost, the composition root cancels all work, and acquires the Lease again.
 import { isJson, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';

@@ -5,12 +5,13 @@ import { randomBytes } from 'node:crypto';
 import { adminsOf, ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { sourceRootOf } from '../api/takeover.ts';
+import { withoutSuffix } from '../api/usernames.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
 import { recordAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
-import { orphanhoodOf } from './name-holder.ts';
+import { type Owners, ownersOf } from './name-holder.ts';
 import {
   ageFor,
   ownerUidOf,
@@ -26,12 +27,11 @@ export interface Login {
   readonly password: string;
 }
 
-interface Known {
+interface Known extends Owners {
   readonly ownerUid: string | undefined;
   /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
-  readonly isOrphan?: true;
 }
 
 type LoginAct = KubeAct & { readonly kind: 'createLogin' };
@@ -125,14 +125,15 @@ function decodeLogin(raw: unknown, user: string): Known {
   const [name, password = ''] = ['username', 'password'].map((key) => secretText(data, key));
   const problem = problemWithLogin({ name, password }, user);
   const found = problem === undefined ? { login: { user, password } } : { problem };
-  return { ownerUid: ownerUidOf(raw), ...found, ...orphanhoodOf(raw) };
+  return { ownerUid: ownerUidOf(raw), ...found, ...ownersOf(raw) };
 }
 
 export function problemWithLogin(
   { name, password }: { readonly name: string | undefined; readonly password: string },
   user: string,
 ): string | undefined {
-  if (name !== undefined && name !== user) return `its username is ${name}, not ${user}`;
+  if (name !== undefined && name !== user && name !== withoutSuffix(user))
+    return `its username is ${name}, not ${user}`;
   if (password === '') return 'it has no password';
   const isLong = Buffer.byteLength(password) > PASSWORD_BYTES_MAX;
   return isLong ? `its password has more than ${PASSWORD_BYTES_MAX} bytes` : undefined;

@@ -1,6 +1,7 @@
 // Determines the owner of an object whose name the operator needs. Manual edits can remove labels
 // and owner references, so field managers are checked too. Unless its owner or its field managers
 // show an object to be the operator's, it is foreign and never written to.
+
 import { API_VERSION } from '../api/etcd-cluster.ts';
 import {
   ANNOTATION_APPLIED_HASH,
@@ -12,6 +13,7 @@ import { FIELD_MANAGER } from '../api/names.ts';
 import { isJson, type Json, listAt, recordAt, textAt } from './decode.ts';
 import { FOREIGN, KubeError } from './kube-error.ts';
 import type { KubeObject } from './resource.ts';
+import { usernamesIn } from './usernames.ts';
 
 /** Whether the operator created `found`, as `wanted` or for a deleted cluster of the same name. */
 export function isOwn(found: Json, wanted: KubeObject): boolean {
@@ -43,10 +45,25 @@ export function isOrphanOf(found: Json, cluster: string): boolean {
   return controllerOf(found) === undefined && marks.every((key) => labels[key] === ours[key]);
 }
 
-/** The fact for the planner that a Secret is an operator's, and has lost its owner. */
-export function orphanhoodOf(raw: unknown): { readonly isOrphan?: true } {
+export interface Owners {
+  readonly isOrphan?: true;
+  readonly claimUids?: readonly string[];
+  readonly usernames?: readonly string[];
+}
+
+/** Whether a Secret is an operator's and has lost its cluster, its claims, and its usernames. */
+export function ownersOf(raw: unknown): Owners {
   const cluster = textAt(recordAt(raw, 'metadata', 'labels'), LABEL_CLUSTER);
-  return cluster !== undefined && isOrphanOf(recordAt(raw), cluster) ? { isOrphan: true } : {};
+  const claimUids = listAt(recordAt(raw, 'metadata'), 'ownerReferences')
+    .filter(({ kind }) => kind === 'PersistentVolumeClaim')
+    .map(({ uid }) => String(uid));
+  const isOrphan = cluster !== undefined && isOrphanOf(recordAt(raw), cluster);
+  const usernames = usernamesIn(raw);
+  return {
+    ...(isOrphan && { isOrphan }),
+    ...(claimUids.length > 0 && { claimUids }),
+    ...(usernames.length > 0 && { usernames }),
+  };
 }
 
 /** An error that names the object's owner. It is not a conflict, since a retry would not help. */

@@ -1,5 +1,5 @@
 // Finds and adopts objects that an earlier cluster of the same name left, or that a backup tool
-// restored without their owner. The planner decides when (earlier-cluster.ts). An object is adopted
+// restored without their owner. The planner decides when (earlier-cluster.ts). An object is touched
 // only if it has no owner and carries the operator's labels for this cluster.
 
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
@@ -14,6 +14,7 @@ import { isOrphanOf } from './name-holder.ts';
 import type { ObjectStore } from './object-store.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import { RESOURCES } from './resource.ts';
+import { ownerUidOf } from './secret-reader.ts';
 
 const PLACES = {
   Pod: { apiVersion: 'v1', plural: 'pods' },
@@ -21,20 +22,26 @@ const PLACES = {
   Certificate: { apiVersion: 'cert-manager.io/v1', plural: 'certificates' },
 } as const;
 
-export async function adoptObject(
+export async function adoptOrDelete(
   { api, caches }: ObjectStore,
   { metadata: owner }: EtcdCluster,
-  { objectKind, name }: KubeAct & { readonly kind: 'adoptObject' },
+  act: KubeAct & { readonly kind: 'adoptObject' | 'deleteSecret' },
   signal: AbortSignal,
 ): Promise<void> {
-  const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name };
+  const objectKind = act.kind === 'adoptObject' ? act.objectKind : 'Secret';
+  const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name: act.name };
   // The garbage collector may have deleted an object that is still cached.
   const found = await api.get(place, signal).then(recordAt, (error: unknown) => {
     if (error instanceof KubeError && error.isNotFound) return {};
     throw error;
   });
-  if (!isOrphanOf(found, owner.name)) return;
+  if (!isOrphanOf(found, owner.name) && ownerUidOf(found) !== owner.uid) return;
   const seen = recordAt(found, 'metadata');
+  if (act.kind === 'deleteSecret') {
+    await api.delete(place, String(seen['uid']), signal);
+    return;
+  }
+  const { claims = [] } = act;
   const reference = {
     apiVersion: API_VERSION,
     kind: 'EtcdCluster',
@@ -43,9 +50,14 @@ export async function adoptObject(
     controller: true,
     blockOwnerDeletion: true,
   };
+  const before = listAt(seen, 'ownerReferences');
+  const keepers = claims.map((it) => ({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...it }));
+  const added = [reference, ...keepers].filter(
+    ({ uid }) => !before.some((it) => it['uid'] === uid),
+  );
   const metadata = {
     resourceVersion: seen['resourceVersion'],
-    ownerReferences: [...listAt(seen, 'ownerReferences'), reference],
+    ownerReferences: [...before, ...added],
     ...(objectKind === 'Pod' ? { labels: { [LABEL_CLUSTER_UID]: owner.uid } } : {}),
   };
   const answer = await api.patch(place, { metadata }, signal);

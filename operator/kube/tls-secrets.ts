@@ -7,7 +7,7 @@ import { fingerprintOf } from '../../lib/process/pem-bundle.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA, LABEL_CLUSTER } from '../api/labels.ts';
 import { sourceTlsOf } from '../api/takeover.ts';
-import { listsForGoEtcd, secretsOf, soughtPeerSecrets } from '../api/tls.ts';
+import { listsForGoEtcd, secretsOf } from '../api/tls.ts';
 import { certificatesOf, fingerprintsOf, inspect } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
@@ -15,7 +15,7 @@ import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../mode
 import { type Json, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
-import { orphanhoodOf } from './name-holder.ts';
+import { ownersOf } from './name-holder.ts';
 import {
   ageFor,
   materialIn,
@@ -72,11 +72,7 @@ export class TlsSecrets {
   ): Promise<ReadonlyMap<string, ObservedSecret>> {
     const { namespace = 'default', uid } = cluster.metadata;
     const lists = listsForGoEtcd(cluster).map(({ name }) => name);
-    const names = [
-      ...new Set(
-        [secretsOf(cluster), soughtPeerSecrets(cluster), sourceTlsOf(cluster) ?? [], lists].flat(),
-      ),
-    ];
+    const names = [...new Set([secretsOf(cluster), sourceTlsOf(cluster) ?? [], lists].flat())];
     return new Map(
       await Promise.all(
         names.map(async (name): Promise<[string, ObservedSecret]> => {
@@ -136,7 +132,12 @@ export class TlsSecrets {
       ...(dropped === former ? {} : { [FORMER]: secretValue(dropped) }),
     };
     const place = secretsIn(namespace);
-    const known = before === undefined ? {} : { uid, resourceVersion: before.resourceVersion };
+    // A patch with the template's owner would remove the claims that co-own the Secret.
+    const known = before && {
+      uid,
+      resourceVersion: before.resourceVersion,
+      ownerReferences: undefined,
+    };
     const metadata = { ...template.metadata, ...known };
     const body = { metadata, data };
     const answer =
@@ -213,7 +214,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
       ...(template === undefined ? {} : { template }),
       ...(request === undefined ? {} : { request }),
       ...inspect({ certificate, key, authorities }),
-      ...orphanhoodOf(raw),
+      ...ownersOf(raw),
       former: fingerprintsOf(former),
       ...(pemLists.length === 0 ? {} : { pemLists }),
     },

@@ -47,6 +47,8 @@ export class UserObjects {
     switch (act.kind) {
       case 'writeUserSecret':
         return await this.#secrets.write(user, act, signal);
+      case 'recordUsernames':
+        return await this.#secrets.record(user, act, signal);
       case 'applyCertificate':
         return await new CertManager(this.#parts.api).apply(act.certificate, signal);
       default:

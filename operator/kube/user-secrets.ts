@@ -1,8 +1,10 @@
 // Reads the Secrets that concern an EtcdUser, and writes its own. The planner gets only facts.
+import { usesCommonName } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdUser, usernameOf, userRequestName, userSecretName } from '../api/etcd-user.ts';
 import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
 import { encryptionOf, tlsSecretNames, usedSections, wantedEncryption } from '../api/tls.ts';
+import { usernamesSecretOf } from '../api/usernames.ts';
 import {
   acceptedBy,
   fingerprintsOf,
@@ -11,6 +13,7 @@ import {
   signerOf,
 } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
+import type { KubeAct } from '../model/action.ts';
 import type { ObservedSecret } from '../model/secrets.ts';
 import type {
   GivenPassword,
@@ -36,6 +39,7 @@ import {
   secretValue,
 } from './secret-reader.ts';
 import type { TlsSecrets } from './tls-secrets.ts';
+import { recordUsernames, usernamesIn } from './usernames.ts';
 
 export interface UserSecretsParts {
   readonly api: KubeApi;
@@ -59,14 +63,16 @@ export class UserSecretStore {
     this.#reader = new SecretReader(parts.api);
   }
 
-  /** Never throws: errors yield `unknown`. */
+  /** Errors yield `unknown`, except for the record from which a new user gets its name. */
   async observe(user: EtcdUser, cluster: EtcdCluster, signal: AbortSignal): Promise<UserSecrets> {
     const { namespace = 'default', uid = '' } = user.metadata;
     const own = await this.#look(user, userSecretName(user), signal);
     const secret = own.kind === 'present' ? this.#factsOf(user, own.content) : own;
     const source = user.spec.passwordSecret?.name;
     const given = source && givenOf(user, await this.#look(user, source, signal), own);
-    const seen = { secret, ...(given && { given }) };
+    const usernames =
+      secret.kind === 'unknown' ? undefined : await this.#usernames(user, cluster, signal);
+    const seen = { secret, usernames, ...(given && { given }) };
     if (![...encryptionOf(cluster), ...wantedEncryption(cluster.spec)].includes('client')) {
       return seen;
     }
@@ -110,6 +116,31 @@ export class UserSecretStore {
         ? await api.create(place, { apiVersion: 'v1', kind: 'Secret', type, ...body }, signal)
         : await api.patch({ ...place, name }, body, signal);
     this.#factsOf(user, this.#reader.remember({ namespace, name }, decode, answer));
+  }
+
+  async record(
+    { metadata }: EtcdUser,
+    act: KubeAct & { readonly kind: 'recordUsernames' },
+    signal: AbortSignal,
+  ): Promise<void> {
+    await recordUsernames(this.#parts.api, metadata, act, signal);
+    this.#reader.forget(`${metadata.namespace ?? 'default'}/${act.name}`);
+  }
+
+  /** A new user's name is never chosen from a cached record. */
+  async #usernames(
+    user: EtcdUser,
+    cluster: EtcdCluster,
+    signal: AbortSignal,
+  ): Promise<readonly string[] | undefined> {
+    const place = {
+      namespace: user.metadata.namespace ?? 'default',
+      name: usernamesSecretOf(cluster),
+    };
+    if (user.status?.username === undefined) await this.#reader.read(place, decode, signal);
+    else if (!usesCommonName(cluster)) return undefined;
+    const found = await this.#look(user, place.name, signal);
+    return found.kind === 'present' ? usernamesIn(found.content.raw) : undefined;
   }
 
   /** Follows a look at the members' Secret for the client port. */

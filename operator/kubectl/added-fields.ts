@@ -2,18 +2,14 @@
 
 import { isJson, type Json, recordAt } from '../kube/decode.ts';
 
-export const PREVIOUS_RELEASE = '0.7.0';
+export const PREVIOUS_RELEASE = '0.8.0';
 
 /**
  * The fields that this release added, each with the harm that its loss would do. A field has none
  * if it affects neither access nor stored data. test/release/added-fields.test.ts checks the list.
  */
 export const ADDED_FIELDS: Readonly<Record<string, string | undefined>> = {
-  'EtcdCluster.spec.tls.default': undefined,
-  'EtcdUser.spec.certificate':
-    'renews with its default duration and a common name, which the JSON gateway refuses',
-  'EtcdUser.spec.passwordSecret': 'keeps the last password, and no longer follows your Secret',
-  'EtcdUser.spec.secretTemplate': undefined,
+  'EtcdCluster.spec.service.trafficDistribution': undefined,
 };
 
 export interface LostField {

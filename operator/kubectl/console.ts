@@ -6,7 +6,7 @@ import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { clientUrl } from '../api/names.ts';
-import { callerSecretOf } from '../api/tls.ts';
+import { callerSecretOf, encryptionOf } from '../api/tls.ts';
 import { compareVersions } from '../api/versions.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
@@ -77,9 +77,9 @@ function enable(
       `the console of ${metadata.name} is off: add --enable, which restarts its members`,
     );
   }
-  const { client } = spec.tls ?? {};
   const needsCertificate =
-    client !== undefined && (client.clientCertAuth ?? DEFAULTS.clientCertAuth);
+    encryptionOf(cluster).includes('client') &&
+    (spec.tls?.client?.clientCertAuth ?? DEFAULTS.clientCertAuth);
   const flag = `${FLAG}${needsCertificate ? 'https' : 'http'}://:${DEFAULT_PORT}`;
   const extraArgs = [...(spec.options?.extraArgs ?? []), flag];
   return roll(workplace, cluster, { options: { extraArgs } }, flags);

@@ -7,9 +7,10 @@ import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { SURFACES } from '../api/tls.ts';
+import { nextUsername, usernamesSecretOf } from '../api/usernames.ts';
 import { isOurRepository } from '../api/versions.ts';
 import { type Json, recordAt } from '../kube/decode.ts';
+import { usernamesIn } from '../kube/usernames.ts';
 import { type LostField, lostFields, PREVIOUS_RELEASE } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
@@ -46,23 +47,23 @@ export const rollBackCommand: Command = command(
     // Older operators replace members that they cannot start, and delete their volumes.
     if (release !== PREVIOUS_RELEASE) {
       throw badArgs(
-        `--to needs ${PREVIOUS_RELEASE}, the release of etcd-ts before ${RELEASE}; to go further back, restore a backup`,
+        `--to needs ${PREVIOUS_RELEASE}, the previous release of etcd-ts; to go further back, restore a backup`,
       );
     }
     const cluster = await findCluster(workplace, args[0]);
     const { name } = cluster.metadata;
     const { repository = DEFAULTS.repository } = cluster.spec.image ?? {};
-    const tls = missingSources(cluster);
+    const lost = await findLostFields(workplace, cluster);
+    const harm = whyFieldsTooNew(lost);
+    // The old operator will manage this cluster, whatever its image.
+    if (harm !== undefined) throw failure(`${name} is not rolled back: ${harm}`);
     if (!isOurRepository(repository)) {
-      if (tls) await workplace.patch(workplace.own(`etcdclusters/${name}`), { spec: { tls } });
       return writeOut(`${name} keeps its members: ${repository} is not an image named etcd-ts\n`);
     }
     const [tag, digest] = [`v${release}`, flags.text('digest')];
     const image = `${repository}:${tag}${digest === '' ? '' : `@${digest}`}`;
-    const lost = await findLostFields(workplace, cluster);
     const refusal =
       whyNotManaged(cluster) ??
-      whyFieldsTooNew(lost) ??
       (flags.bool('try-image')
         ? await tryImage(workplace, cluster, image, flags.durationMs('timeout'))
         : undefined);
@@ -71,7 +72,7 @@ export const rollBackCommand: Command = command(
     const rolled = await roll(
       workplace,
       cluster,
-      { image: { tag, digest: digest || null }, ...(tls && { tls }) },
+      { image: { tag, digest: digest || null } },
       flags,
     );
     if (!flags.bool('wait')) return;
@@ -82,16 +83,6 @@ export const rollBackCommand: Command = command(
     writeOut(`all members of ${name} run ${image}\n`);
   },
 );
-
-/** The previous release requires a source of certificates even for a disabled port. */
-function missingSources({ spec }: EtcdCluster): Json | undefined {
-  const bare = SURFACES.filter((port) => {
-    const { enabled, auto, secretRef, certManager } = spec.tls?.[port] ?? {};
-    return enabled === false && (auto ?? secretRef ?? certManager) === undefined;
-  });
-  const tls = Object.fromEntries(bare.map((port) => [port, { auto: true }]));
-  return bare.length === 0 ? undefined : tls;
-}
 
 function whyNotManaged({ spec, status }: EtcdCluster): string | undefined {
   if (spec.paused === true) return 'it is paused';
@@ -105,18 +96,33 @@ async function findLostFields(
   workplace: Workplace,
   cluster: EtcdCluster,
 ): Promise<readonly LostField[]> {
+  const secret = `${workplace.core('secrets')}/${usernamesSecretOf(cluster)}`;
+  const record = await workplace.get(secret).then(usernamesIn, () => []);
   const lostOf = async (kind: string, ...path: readonly string[]) => {
     // The user may lack permission to list these kinds.
     const all = await workplace.list(workplace.own(`${kind.toLowerCase()}s`)).catch(() => []);
     return all
       .filter((each) => recordAt(each, ...path)['clusterName'] === cluster.metadata.name)
-      .flatMap((each) => lostFields(kind, each));
+      .flatMap((each) => [
+        ...lostFields(kind, each),
+        ...(kind === 'EtcdUser' ? lostSuffix(each, record) : []),
+      ]);
   };
   return [
     ...lostFields('EtcdCluster', { ...cluster }),
     ...(await lostOf('EtcdBackupSchedule', 'spec', 'backup')),
     ...(await lostOf('EtcdUser', 'spec')),
   ];
+}
+
+/** A user that still waits has no name in its status. */
+function lostSuffix(user: Json, record: readonly string[]): readonly LostField[] {
+  const { name } = recordAt(user, 'metadata');
+  const wanted = String(recordAt(user, 'spec')['username'] ?? name);
+  const username = recordAt(user, 'status')['username'] ?? nextUsername(record, wanted);
+  if (username === wanted) return [];
+  const harm = 'would admit the certificate of a deleted one of its name. Use another name';
+  return [{ place: `the EtcdUser ${name}`, harm }];
 }
 
 function whyFieldsTooNew(lost: readonly LostField[]): string | undefined {

@@ -78,8 +78,11 @@ export type ObservedLogin =
   | {
       readonly kind: 'present';
       readonly isOwn: boolean;
-      /** An operator wrote it, and it has no owner. */
+      /** An operator wrote it, and no cluster owns it. */
       readonly isOrphan?: true;
+      /** The claims that co-own it. */
+      readonly claimUids?: readonly string[];
+      readonly usernames?: readonly string[];
       readonly problem?: string;
     };
 

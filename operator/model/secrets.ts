@@ -2,13 +2,18 @@
 // certificates, which stay in operator/kube.
 import type { ObjectMeta } from '../api/meta.ts';
 
-export interface CertificateFacts {
+export interface Lifetime {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+export interface CertificateFacts extends Lifetime {
   /** SHA-256 of the certificate, hexadecimal. */
   readonly fingerprint: string;
   /** Fingerprint of the trusted CA that it chains to. */
   readonly signer: string;
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
+  /** Set if that CA ends first. `notAfterMs` is then the CA's end. */
+  readonly authority?: Lifetime;
   /** Undefined if its subject has none. */
   readonly commonName?: string;
   /** The DNS names and IP addresses that it is valid for. */
@@ -24,8 +29,12 @@ export type ObservedSecret =
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
-      /** An operator wrote it, and it has no owner. */
+      /** An operator wrote it, and no cluster owns it. */
       readonly isOrphan?: true;
+      /** The claims that co-own it. */
+      readonly claimUids?: readonly string[];
+      /** The record of api/usernames.ts. */
+      readonly usernames?: readonly string[];
       /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
       /** Fingerprint of its template, if the operator issued it. */

@@ -73,6 +73,8 @@ export type UserIssuer =
 export interface UserSecrets {
   readonly secret: Unread | UserSecret;
   readonly given?: GivenPassword;
+  /** The record of api/usernames.ts; undefined without its Secret. */
+  readonly usernames?: readonly string[] | undefined;
   /** The Secret that members mount for the client port. */
   readonly server?: ObservedSecret;
   /** The operator's client certificate. In a rotation, users change their CA when it does. */
@@ -106,7 +108,7 @@ export interface SecretWrite {
 export type UserAct =
   | { readonly kind: 'addUserFinalizer' | 'removeUserFinalizer'; readonly event: EventText }
   | SecretWrite
-  | Extract<Action, { readonly kind: 'applyCertificate' | 'changeAuth' }>;
+  | Extract<Action, { readonly kind: 'applyCertificate' | 'changeAuth' | 'recordUsernames' }>;
 
 export interface UserStep {
   /** Executed in order, up to the first failure. */

@@ -1,5 +1,5 @@
-// Sanitizes the observed state for planning: a complete and valid spec, no times in the future, and
-// no members from another cluster.
+// Sanitizes the observed state for planning: a status with all that Pods and volumes record, no
+// times in the future, and no members from another cluster.
 
 import { defaultQuota, ETCD_DEFAULT_QUOTA } from '../api/default-quota.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
@@ -7,17 +7,15 @@ import type { Pod } from '../api/kube-objects.ts';
 import { claimName } from '../api/names.ts';
 import { parseQuantity, quantityOf } from '../api/quantity.ts';
 import { formatTime } from '../api/time.ts';
-import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
 import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
-import { withRunningSchemes } from './lifecycle/running-schemes.ts';
-import { withKeptAuth, withTlsDefaults } from './lifecycle/spec-fill.ts';
+import { withRunningAuth, withRunningSchemes } from './lifecycle/running-schemes.ts';
 import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
 import { continuedPods } from './view/ownership.ts';
 import { withSourceList } from './view/source.ts';
 
 export function prepare(stored: Observed, nowMs: number): Observed {
-  const seen = withCompleteSpec(stored);
+  const seen = withRunningAuth(stored);
   const status = withGrownSizes(withQuotaOfPods(seen.cluster, seen), seen, nowMs);
   const timely = status === undefined ? {} : { status: withoutFutureTimes(status, nowMs) };
   const observed = withoutRestoredMembers({
@@ -26,14 +24,6 @@ export function prepare(stored: Observed, nowMs: number): Observed {
     outcomes: withoutFutureOutcomes(seen.outcomes, nowMs),
   });
   return withRunningSchemes(observed, nowMs);
-}
-
-/** The defaults of spec.tls may break a rule, and are not written into an invalid spec. */
-function withCompleteSpec(stored: Observed): Observed {
-  if (stored.invalidSpec !== undefined) return stored;
-  const complete = withKeptAuth(withTlsDefaults(stored));
-  const valid = withValidSpec(complete.cluster);
-  return valid.invalidSpec === undefined ? complete : { ...stored, ...valid };
 }
 
 /** A cluster whose status was lost looks new, but has data. It keeps the quota that it has. */

@@ -12,8 +12,6 @@ type SlotState = 'unseen' | 'queued' | 'rolling' | 'exempt';
 export interface RollRecord {
   /** UID and generation of the EtcdCluster. */
   readonly version: string;
-  /** The version after the operator's own write to the spec, which is no change by the user. */
-  readonly filled?: string;
   readonly state: SlotState;
 }
 
@@ -36,19 +34,15 @@ export function planWithinLimit(
   const isChanged =
     record === undefined
       ? status?.observedGeneration !== metadata.generation
-      : record.version !== version && record.filled !== version;
+      : record.version !== version;
   const before = isChanged ? 'exempt' : (record?.state ?? 'unseen');
   const isRollQueued = before === 'unseen' || before === 'queued';
   const result = plan({ ...observed, isRollQueued }, nowMs);
   const state = nextState(before, result, slots);
   const isAdmitted = isRollQueued && state === 'rolling';
-  const fills = result.actions.some(({ kind }) => kind === 'fillSpec');
-  const next = `${metadata.uid}/${(metadata.generation ?? 0) + 1}`;
-  // A round may still see the object from before the write.
-  const isFilled = fills || record?.filled === next;
   return {
     plan: isAdmitted ? plan(observed, nowMs) : result,
-    record: { version, state, ...(isFilled && { filled: next }) },
+    record: { version, state },
   };
 }
 

@@ -14,7 +14,21 @@ const SERVER_USAGES = ['digital signature', 'server auth', 'client auth'];
 export const CLIENT_USAGES: readonly string[] = ['digital signature', 'client auth'];
 const ADDRESS = /^[0-9.]+$|:/;
 
-export function buildRequests(context: ClusterContext): readonly CertificateRequest[] {
+export function buildRequests(
+  context: ClusterContext,
+  serialOf?: (name: string) => string | undefined,
+): readonly CertificateRequest[] {
+  const request = (name: string, wanted: WantedCertificate): CertificateRequest => {
+    const [labels, serialNumber] = [clusterLabels(context.name, 'tls'), serialOf?.(name)];
+    const metadata = {
+      name,
+      namespace: context.namespace,
+      labels,
+      ownerReferences: ownerOf(context),
+    };
+    const subject = serialNumber && { subject: { serialNumber } };
+    return buildRequest(metadata, { ...wanted, ...subject }, CERTIFICATE_LIFETIME_MS);
+  };
   const { client, peer } = context.spec.tls;
   const names = issuedNames(context.name);
   const requests: CertificateRequest[] = [];
@@ -27,14 +41,14 @@ export function buildRequests(context: ClusterContext): readonly CertificateRequ
       usages: SERVER_USAGES,
     };
     requests.push(
-      request(context, names.server, { issuerRef, ...subject }),
-      request(context, names.client, { issuerRef, commonName: 'root', usages: CLIENT_USAGES }),
+      request(names.server, { issuerRef, ...subject }),
+      request(names.client, { issuerRef, commonName: 'root', usages: CLIENT_USAGES }),
     );
   }
   if (peer?.certManager !== undefined) {
     const { issuerRef } = peer.certManager;
     const dnsNames = memberNames(context);
-    requests.push(request(context, names.peer, { issuerRef, dnsNames, usages: SERVER_USAGES }));
+    requests.push(request(names.peer, { issuerRef, dnsNames, usages: SERVER_USAGES }));
   }
   return requests;
 }
@@ -45,21 +59,6 @@ export type WantedCertificate = Pick<
 > & {
   readonly issuerRef: { readonly name: string; readonly kind?: string; readonly group?: string };
 };
-
-function request(
-  context: ClusterContext,
-  name: string,
-  wanted: WantedCertificate,
-): CertificateRequest {
-  const labels = clusterLabels(context.name, 'tls');
-  const metadata = {
-    name,
-    namespace: context.namespace,
-    labels,
-    ownerReferences: ownerOf(context),
-  };
-  return buildRequest(metadata, wanted, CERTIFICATE_LIFETIME_MS);
-}
 
 export function buildRequest(
   metadata: ObjectMeta,

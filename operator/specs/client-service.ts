@@ -10,7 +10,7 @@ import { familiesOf, fromOutside } from './service-fields.ts';
 
 export function buildClientService(context: ClusterContext): Service {
   const { service } = context.spec;
-  const { annotations = {}, labels } = service;
+  const { annotations = {}, labels, trafficDistribution } = service;
   return withAppliedHash({
     apiVersion: 'v1',
     kind: 'Service',
@@ -27,6 +27,7 @@ export function buildClientService(context: ClusterContext): Service {
       ports: portsOf(context),
       ...familiesOf(context),
       ...fromOutside(service),
+      ...(trafficDistribution && { trafficDistribution }),
     },
   });
 }

@@ -165,7 +165,7 @@ describe('values', () => {
     const strategy = (values: Values): unknown =>
       at(find(render(values), 'Deployment'), 'spec', 'strategy');
     expect(strategy({ leaderElection: { enabled: false } })).toEqual({ type: 'Recreate' });
-    expect(strategy({})).toBeUndefined();
+    expect(strategy({})).toMatchObject({ type: 'RollingUpdate' });
   });
 
   it('warn of what loses data', () => {
@@ -225,15 +225,21 @@ const NEEDS: Readonly<Record<ActionKind, readonly string[]>> = {
   deleteService: ['/services delete'],
   applyBudget: ['create', 'patch', 'get'].map((verb) => `policy/poddisruptionbudgets ${verb}`),
   issueCertificate: ['/secrets get', '/secrets create', '/secrets patch'],
+  deleteSecret: ['/secrets get', '/secrets delete'],
+  recordUsernames: ['/secrets get', '/secrets patch'],
   createLogin: ['/secrets get', '/secrets create'],
   applyCertificate: ['get', 'create', 'patch'].map(
     (verb) => `cert-manager.io/certificates ${verb}`,
   ),
   deleteBudget: ['policy/poddisruptionbudgets delete', 'policy/poddisruptionbudgets get'],
-  adoptObject: ['/pods', '/secrets', 'cert-manager.io/certificates'].flatMap((resource) => [
-    `${resource} get`,
-    `${resource} patch`,
-  ]),
+  adoptObject: [
+    ...['/pods', '/secrets', 'cert-manager.io/certificates'].flatMap((resource) => [
+      `${resource} get`,
+      `${resource} patch`,
+    ]),
+    // OwnerReferencesPermissionEnforcement asks for it.
+    '/secrets delete',
+  ],
   memberAdd: [],
   memberPromote: [],
   memberRemove: [],

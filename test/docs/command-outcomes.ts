@@ -114,6 +114,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ['condition=Complete', `kubectl get etcdbackup -o yaml | grep -E 'revision: [1-9]'`],
     ['get etcdbackup', prints('^before-upgrade +main +Succeeded')],
     ['delete etcdcluster', `${soon(NO_PODS)}; ! main .spec`, 'ctl put greeting wrong'],
+    ['label pvc', `! kubectl get pvc -l 'etcd-ts.io/cluster=main,!etcd-ts.io/released' | grep .`],
     ['restored.yaml', is('.spec.bootstrap.restore.backupName', 'before-upgrade'), 'collect'],
     [WAIT, `${voters(3)} && ${KEPT}`],
   ],

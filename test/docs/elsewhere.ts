@@ -61,7 +61,13 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
   ...['kamaji', 'hypershift', 'milvus', 'apisix'].flatMap((page) =>
     operator(page, 'test/kubernetes/shipped/consumers, except for Helm', 'kubectl apply'),
   ),
-  ...operator('connect', 'test/kubernetes/shipped/consumers/programs.ts', 'jsonpath', 'PATRONI_'),
+  ...operator(
+    'connect',
+    'test/kubernetes/shipped/consumers/programs.ts',
+    'jsonpath',
+    'PATRONI_',
+    'volumeMounts',
+  ),
   ...operator('hypershift', 'test/kubernetes/shipped/consumers/hypershift.ts', 'Unmanaged'),
   ...operator('upgrading', 'test/kubernetes/shipped/roll-back.ts', 'rollout status', 'roll-back'),
 ];

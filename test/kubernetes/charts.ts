@@ -15,6 +15,7 @@ import { ROOT } from '../support/paths.ts';
 import type { Tally } from '../support/tally.ts';
 import { ADMISSION_SINCE, minorOf } from './assets.ts';
 import { runReleases } from './helm.ts';
+import { runSwitches } from './helm-switches.ts';
 
 const NAMESPACE = 'default';
 const VARIANTS: Readonly<Record<string, readonly Values[]>> = {
@@ -77,6 +78,7 @@ export async function runCharts(stage: ChartsStage): Promise<void> {
   const program = process.env['HELM'] ?? join(stage.assets, 'helm');
   if (!existsSync(program)) return;
   await runReleases({ ...stage, helm: program });
+  await runSwitches({ ...stage, helm: program });
 }
 
 function renderChart(name: string, values: Values): readonly unknown[] {

@@ -54,11 +54,11 @@ export async function runReleases(stage: HelmStage): Promise<void> {
   });
 }
 
-function chartOf(name: string): string {
+export function chartOf(name: string): string {
   return join(ROOT, 'charts', name);
 }
 
-async function run(program: string, words: readonly string[]): Promise<string> {
+export async function run(program: string, words: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)(program, [...words], {
     maxBuffer: OUTPUT_BYTES_MAX,
   });

@@ -52,15 +52,13 @@ export async function runLifecycle(stage: Stage): Promise<void> {
   await tally.run('another operator takes over when the first is told to stop', () =>
     handOver(stage, first, second),
   );
-  let acting = second;
   await tally.run(
     'the API server dies and returns: members serve, the operator sees again',
     async () => {
       await loseTheApiServer(stage);
-      const isLost = !acting.process.isRunning;
-      if (isLost) acting = await startAgain(stage, acting);
       const note = await loseAPod(stage);
-      return isLost ? `the Lease was lost; ${note}` : note;
+      equal(second.process.isRunning, true);
+      return note;
     },
   );
   await tally.run('kubectl scale to one: one voter is left, with the data', async () => {
@@ -70,12 +68,12 @@ export async function runLifecycle(stage: Stage): Promise<void> {
   });
   await tally.run('removed members left nothing behind', () => checkRest(stage));
   await tally.run('each act has its event', () => checkEvents(stage));
-  await tally.run('figures have controller-runtime names', () => checkFigures(acting));
+  await tally.run('figures have controller-runtime names', () => checkFigures(second));
   await tally.run('a deleted EtcdCluster goes, its volume stays', () =>
-    deleteCluster(stage, acting),
+    deleteCluster(stage, second),
   );
   await tally.run('SIGTERM ends the operator with 0', async () => {
-    const code = await acting.process.stop();
+    const code = await second.process.stop();
     if (code !== 0) throw new Error(`exit code ${code}`);
     return '';
   });
@@ -304,14 +302,6 @@ async function loseTheApiServer(stage: Stage): Promise<void> {
     client.close();
   }
   await stage.plane.startServer();
-}
-
-/** As kubelet would: an operator that could not renew its Lease in time has ended, with 1. */
-async function startAgain(stage: Stage, ended: OperatorProcess): Promise<OperatorProcess> {
-  equal(await ended.process.exited, 1);
-  const operator = startOperator(stage, 'operator-c');
-  await operator.ready();
-  return operator;
 }
 
 async function checkRest({ kube }: Stage): Promise<string> {

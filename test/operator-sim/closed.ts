@@ -1,6 +1,6 @@
 // Rule 22: a cluster lets in nobody without a credential unless its spec says so, and the operator
-// neither opens a closed cluster nor closes an open one. Also the ways in which a spec loses the
-// sections that the operator has filled in.
+// neither opens a closed cluster nor closes an open one. Also a way in which a spec
+// loses its sections.
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import type { Surface } from '../../operator/api/tls.ts';
 import { Violation } from './etcd-model.ts';
@@ -21,13 +21,12 @@ export function openPods(world: World, port: Surface): readonly string[] {
     .map(([name]) => name);
 }
 
-/** `isOpen`: the cluster began in plain text. Its peers may move to TLS, but not its clients. */
+/** `isOpen`: the cluster began in plain text. */
 export function checkPorts(world: World, isOpen: boolean): void {
-  const open = openPods(world, 'client');
-  if (isOpen && open.length < world.api.pods.size)
-    throw new Violation('the client port of an open cluster is closed');
-  if (!isOpen && open.length + openPods(world, 'peer').length > 0)
-    throw new Violation('a closed cluster has an open port');
+  const open = openPods(world, 'client').length + openPods(world, 'peer').length;
+  if (isOpen && open < 2 * world.api.pods.size)
+    throw new Violation('a port of an open cluster is closed');
+  if (!isOpen && open > 0) throw new Violation('a closed cluster has an open port');
 }
 
 /** As `kubectl replace` with the original manifest, or as a cluster of release 0.7.0 is stored. */

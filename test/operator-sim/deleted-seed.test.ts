@@ -19,7 +19,7 @@ it('a cluster starts although a stale cache still has its deleted first member',
       reconcile(world, [], { interference, ageRounds: 0 });
     }
   };
-  rounds(4);
+  rounds(3);
   world.pass(10_000);
   const stale = must(world.observe(0), 'cluster');
   const seed = must(stale.members[0], 'first member');

@@ -18,7 +18,6 @@ import type { Plan } from '../../operator/reconcile/plan.ts';
 import { withAttempt } from '../../operator/reconcile/view/failures.ts';
 import { withOutcome } from '../../operator/reconcile/view/outcomes.ts';
 import { applied } from '../support/managed-fields.ts';
-import { mergePatch } from '../support/merge-patch.ts';
 import { memberOf, type Process, Violation } from './etcd-model.ts';
 import { isForeign } from './meddling.ts';
 import { adoptObject } from './restored-objects.ts';
@@ -52,11 +51,7 @@ export function execute(
     if (index === interference.diesAfter) return died(world, trace);
     const { chain, kind, event } = action;
     if (chain !== undefined && ended.has(chain)) continue;
-    const isStale = seen.metadata.resourceVersion !== world.api.cluster?.metadata.resourceVersion;
-    const problem =
-      kind === 'fillSpec' && isStale
-        ? 'conflict'
-        : attempt(world, action, interference.failureChance);
+    const problem = attempt(world, action, interference.failureChance);
     trace.push(`${kind}: ${event.message}${problem === undefined ? '' : ` (${problem})`}`);
     const refusal = problem === undefined ? undefined : refusalOf(problem);
     world.outcomes = withAttempt(world.outcomes, action, {
@@ -119,9 +114,6 @@ function writeStatus({ api }: World, plan: Plan, seen: EtcdCluster): void {
 export function perform(world: World, action: Action): string | undefined {
   const { api, etcd, nowMs } = world;
   switch (action.kind) {
-    case 'fillSpec':
-      api.editSpec((spec) => mergePatch(spec, action.spec));
-      return undefined;
     case 'addFinalizer':
       return setFinalizers(world, [CLUSTER_FINALIZER]);
     case 'removeFinalizer':
@@ -218,6 +210,10 @@ function performOther(world: World, action: Action): string | undefined {
     }
     case 'adoptObject':
       return adoptObject(world, action);
+    case 'deleteSecret':
+      api.secrets.delete(action.name);
+      world.users.secrets.delete(action.name);
+      return undefined;
     case 'deleteService':
       // Services have no UID in this model.
       api.services.delete(action.name);
@@ -239,6 +235,7 @@ function performOther(world: World, action: Action): string | undefined {
       return undefined;
     case 'createLogin':
       world.users.secrets.set(action.metadata.name, `made-${api.writes}`);
+      world.users.owners = { owner: api.cluster?.metadata.uid };
       return undefined;
     case 'changeAuth':
       return etcd.hasQuorum() ? changeAuth(world, action.change) : 'no leader';

@@ -2,6 +2,8 @@
 import type { ObjectMeta } from '../../operator/api/meta.ts';
 import { formatTime } from '../../operator/api/time.ts';
 import { removeFinalizer } from './executor.ts';
+import type { Owners } from './secrets.ts';
+import { OWN_SECRET } from './users.ts';
 import type { World } from './world.ts';
 
 const FINALIZERS = { background: [], foreground: ['foregroundDeletion'], orphan: ['orphan'] };
@@ -34,7 +36,7 @@ export function collectGarbage(world: World): void {
   }
 }
 
-function orphanAll({ api }: World): void {
+function orphanAll({ api, users }: World): void {
   const orphaned = ({ metadata: { ownerReferences: _, ...metadata }, ...rest }) => ({
     ...rest,
     metadata,
@@ -44,6 +46,7 @@ function orphanAll({ api }: World): void {
   }
   api.budget &&= orphaned(api.budget);
   for (const [name, secret] of api.secrets) api.secrets.set(name, { ...secret, owner: undefined });
+  users.owners &&= { ...users.owners, owner: undefined };
 }
 
 function deleteOwned(world: World): void {
@@ -55,8 +58,21 @@ function deleteOwned(world: World): void {
     else api.members.delete(metadata.name);
   }
   for (const [name, service] of api.services) if (isOwned(service)) api.services.delete(name);
-  for (const [name, { owner }] of api.secrets) if (owner !== undefined) api.secrets.delete(name);
+  deleteSecrets(world);
   if (api.budget !== undefined && isOwned(api.budget)) api.budget = undefined;
+}
+
+/** A Secret loses the deleted cluster as its owner, and stays while a claim co-owns it. */
+function deleteSecrets({ api, users }: World): void {
+  const claims = [...api.claims.values()].map(({ metadata }) => metadata.uid);
+  const isGarbage = ({ owner, claimUids = [] }: Owners): boolean =>
+    (owner !== undefined || claimUids.length > 0) && !claimUids.some((uid) => claims.includes(uid));
+  for (const [name, secret] of api.secrets) {
+    if (isGarbage(secret)) api.secrets.delete(name);
+    else api.secrets.set(name, { ...secret, owner: undefined });
+  }
+  if (users.owners && isGarbage(users.owners)) users.secrets.delete(OWN_SECRET);
+  users.owners &&= { ...users.owners, owner: undefined };
 }
 
 export function isOwned({ metadata }: { readonly metadata: ObjectMeta }): boolean {

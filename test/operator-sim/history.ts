@@ -3,6 +3,7 @@
 // executor.ts.
 
 import { Prng } from '../../lib/base/prng.ts';
+import { OPERATOR_USER, wantsAuth } from '../../operator/api/auth.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { resolveSpec } from '../../operator/api/defaults.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
@@ -28,6 +29,7 @@ import {
   checkFormerUsers,
   checkUsers,
   meddleWithUsers,
+  OWN_SECRET,
 } from './users.ts';
 import { World } from './world.ts';
 
@@ -140,13 +142,26 @@ export function runHistory(seed: number): HistoryResult {
   }
 }
 
-/** A cluster that is deleted and applied again serves what it served, even if operators die. */
+/**
+ * A cluster that is deleted and applied again serves what it served, even if operators die. Its
+ * manifest may lack `tls` and `auth`: schemes, CAs and users last as long as the volumes (rule 24).
+ */
 function applyAgain(world: World, trace: string[], prng: Prng): void {
-  const { api, etcd } = world;
+  const { api, etcd, users } = world;
   const { spec, status } = api.cluster;
   if (status?.clusterID === undefined) return;
-  // A hibernated cluster has yet to disable its users. A new one would rightly ask for spec.auth.
-  if (world.users.isEnabled && spec.auth?.enabled !== true) return;
+  const { tls: _, auth: __, ...bare } = spec;
+  // A hibernated cluster has yet to follow a change of spec.auth.
+  if (users.isEnabled !== wantsAuth(api.cluster)) return;
+  const identity = (): string =>
+    JSON.stringify({
+      encrypted: api.cluster.status.encrypted,
+      authorities: ['client', 'peer'].map(
+        (port) => api.secrets.get(`main-${port}-ca`)?.fingerprint,
+      ),
+      auth: users.isEnabled && [wantsAuth(api.cluster), users.secrets.get(OWN_SECRET)],
+    });
+  const before = identity();
   const rounds = (count: number, isOver = (): boolean => false): void => {
     for (let round = 0; round < count && !isOver(); round++) {
       world.pass(prng.between(1_000, 20_000));
@@ -160,12 +175,17 @@ function applyAgain(world: World, trace: string[], prng: Prng): void {
   rounds(CALM_ROUNDS, () => api.cluster === undefined && api.pods.size === 0);
   note(trace, world, 'applied again');
   bringBackUsers(world);
-  api.createCluster(spec, world.nowMs);
+  // While the operator's own user is broken, the password of root may be the last way in.
+  const own = users.users.get(OPERATOR_USER);
+  const isWhole =
+    !users.isEnabled || (own?.isAdmin && own.password === users.secrets.get(OWN_SECRET));
+  api.createCluster(prng.chance(0.5) || !isWhole ? spec : bare, world.nowMs);
   world.outcomes = new Map();
   rounds(UNAIDED_ROUNDS);
   settle(world, trace);
   if (api.cluster.status?.clusterID !== status.clusterID || etcd.clusterId !== status.clusterID)
     throw new Violation('the name serves another cluster than before its deletion');
+  if (identity() !== before) throw new Violation(`${before} has returned as ${identity()}`);
 }
 
 /** Rounds without faults until nothing is left to do; a Violation if that does not come. */
@@ -192,10 +212,17 @@ export function reconcile(
   if (observed === undefined) return undefined;
   const result = plan(observed, world.operatorMs);
   checkPlan(world, observed, result);
-  const { unhealthyAfterMs } = resolveSpec(observed.cluster.spec);
-  world.patience.check(world.api.members, result, { nowMs: world.operatorMs, unhealthyAfterMs });
+  const { unhealthyAfterMs, storage } = resolveSpec(observed.cluster.spec);
+  world.patience.check(world.api, result, {
+    nowMs: world.operatorMs,
+    unhealthyAfterMs,
+    hurriesWithoutClaim: storage.medium === 'Disk' && !observed.cluster.spec.replacement,
+  });
+  const spec = world.api.cluster?.spec;
   const done = execute(world, { plan: result, seen: observed.cluster }, options.interference);
   for (const line of done.trace) note(trace, world, line);
+  if (world.api.cluster && world.api.cluster.spec !== spec)
+    throw new Violation('the spec is written');
   checkWorld(world);
   if (observed.cluster.status?.clusterID === undefined && result.status.clusterID !== undefined)
     checkFormerUsers(world);

@@ -86,7 +86,7 @@ it('volumes without a record start in plain text if the spec has no tls.peer', (
   remove(world, false);
   world.api.createCluster({ replicas: 3 }, world.nowMs);
   expect(playUntilReady(world)).toBe(true);
-  expect(world.api.cluster.status.encrypted).toEqual(['client', 'peer']);
+  expect(world.api.cluster.status.encrypted).toEqual(['client']);
 });
 
 it('volumes without a record stay closed if the spec has tls.peer', () => {

@@ -9,11 +9,14 @@ import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdMember } from '../../operator/api/etcd-member.ts';
 import type { Observed } from '../../operator/model/observed.ts';
 import type { Plan } from '../../operator/reconcile/plan.ts';
+import type { ApiModel } from './api-model.ts';
 import { Violation } from './etcd-model.ts';
 
 export interface PatienceTimes {
   readonly nowMs: number;
   readonly unhealthyAfterMs: number;
+  /** A member whose claim is gone waits only for a time that the spec names. */
+  readonly hurriesWithoutClaim: boolean;
 }
 
 export class Patience {
@@ -21,7 +24,7 @@ export class Patience {
   readonly #wellAtMs: Map<string, number> = new Map();
 
   /** Before a plan is carried out. Throws Violation. */
-  check(members: ReadonlyMap<string, EtcdMember>, { actions }: Plan, time: PatienceTimes): void {
+  check({ members, claims }: ApiModel, { actions }: Plan, time: PatienceTimes): void {
     for (const action of actions) {
       if (action.kind !== 'patchMember') continue;
       const member = members.get(action.name);
@@ -30,6 +33,7 @@ export class Patience {
         continue;
       const { phase, leaveReason } = action.status;
       if (phase !== 'Replacing' || leaveReason !== 'Unhealthy') continue;
+      if (time.hurriesWithoutClaim && !claims.has(`data-${action.name}`)) continue;
       const sickMs = time.nowMs - (this.#wellAtMs.get(action.uid) ?? 0);
       // What is recorded is cut to the second.
       if (sickMs + 1_000 >= time.unhealthyAfterMs) continue;

@@ -50,7 +50,7 @@ describe('a cluster from a backup', () => {
     const shown = (): unknown => world.api.cluster?.status?.restoreProgress;
     const first = { phase: 'fetching backup', bytes: 10, totalBytes: 90, bytesPerSecond: 5 };
     world.progress = first;
-    world.rounds(8, []);
+    world.rounds(7, []);
     expect(shown()).toMatchObject(first);
     world.progress = 'busy';
     world.rounds(3, []);

@@ -2,6 +2,8 @@
 // Pods start on the restored volumes.
 import type { ObjectMeta } from '../../operator/api/meta.ts';
 import type { Action } from '../../operator/model/action.ts';
+import type { Owners } from './secrets.ts';
+import { OWN_SECRET } from './users.ts';
 import type { World } from './world.ts';
 
 /** Everything is lost, and the EtcdCluster returns with these kinds of objects. */
@@ -30,20 +32,25 @@ export function restoreObjects(world: World, kinds: readonly string[]): void {
   for (const member of kinds.includes('members') ? members : []) {
     api.create(api.members, bare(member), nowMs);
   }
-  for (const [name, secret] of api.secrets) api.secrets.set(name, { ...secret, owner: undefined });
+  const nobody = { owner: undefined, claimUids: [] };
+  for (const [name, secret] of api.secrets) api.secrets.set(name, { ...secret, ...nobody });
+  world.users.owners &&= nobody;
   api.createCluster(cluster.spec, nowMs);
 }
 
 /** As operator/kube does it. */
 export function adoptObject(
-  { api }: World,
-  { objectKind, name }: Action & { readonly kind: 'adoptObject' },
+  { api, users }: World,
+  { objectKind, name, claims = [] }: Action & { readonly kind: 'adoptObject' },
 ): undefined {
   const { uid = '' } = api.cluster?.metadata ?? {};
   const [secret, pod] = [api.secrets.get(name), api.pods.get(name)];
-  if (objectKind === 'Secret' && secret !== undefined) {
-    api.secrets.set(name, { ...secret, owner: secret.owner ?? uid });
-  }
+  const adopted = ({ owner = uid, claimUids }: Owners): Owners => {
+    const added = claims.map((claim) => claim.uid).filter((each) => !claimUids?.includes(each));
+    return { owner, claimUids: added.length === 0 ? claimUids : [...(claimUids ?? []), ...added] };
+  };
+  if (objectKind === 'Secret' && secret) api.secrets.set(name, { ...secret, ...adopted(secret) });
+  if (name === OWN_SECRET) users.owners = adopted(users.owners ?? { owner: uid });
   if (objectKind !== 'Pod' || pod === undefined) return;
   const owner = { apiVersion: 'etcd-ts.io/v1alpha1', kind: 'EtcdCluster', name: 'main', uid };
   const metadata = {

@@ -172,6 +172,8 @@ export class Tenants {
       case 'writeUserSecret':
         this.secrets.set(act.metadata.name, { owner: uid, password: `made-${++this.#count}` });
         return;
+      case 'recordUsernames':
+        return;
       case 'changeAuth':
         this.#call(act.change);
         return;

@@ -1,7 +1,7 @@
 // Goal: a new cluster is closed, and nothing that happens to its objects opens a closed cluster or
 // closes an open one. Method: simulated clusters lose their spec.tls, their status or all their
-// objects, also in each round of the peers' move to TLS; Pods are checked after each round. A
-// failure means data that anybody can read, or clients that are locked out.
+// objects; Pods are checked after each round. A failure
+// means data that anybody can read, or clients that are locked out.
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
@@ -16,7 +16,6 @@ import { AUTH_SPEC } from './users.ts';
 import { World } from './world.ts';
 
 const AUTO = { auto: true };
-const GO_IMAGE = { image: { repository: 'registry.example.com/etcd' } };
 
 function round(world: World): void {
   world.pass(10_000);
@@ -67,11 +66,12 @@ function loseStatus({ api }: World): void {
   api.cluster = api.touch(cluster);
 }
 
-/** Velero keeps finalizers. */
+/** Velero keeps finalizers, and adds a label. */
 function restore(world: World, kinds: readonly string[]): void {
   const { api } = world;
   restoreObjects(world, kinds);
-  const metadata = { ...api.cluster.metadata, finalizers: [CLUSTER_FINALIZER] };
+  const labels = { 'velero.io/restore-name': 'all' };
+  const metadata = { ...api.cluster.metadata, labels, finalizers: [CLUSTER_FINALIZER] };
   api.cluster = { ...api.cluster, metadata };
 }
 
@@ -95,27 +95,27 @@ describe.each(Object.entries(EVENTS))('after %s', (name, happen) => {
     const world = settled();
     happen(world);
     play(world, false);
-    expect(world.api.cluster.spec.tls).toEqual({ client: AUTO, peer: AUTO });
+    expect(world.api.cluster.spec).toEqual({ replicas: 3 });
     expect(secured(world).status).toBe('True');
   });
 
   // Without any record, a new EtcdCluster is closed; see below.
-  const counts = [0, 1, 4, 8, 11, 14, 40].slice(name.includes('deletion') ? 1 : 0);
+  const counts = [0, 1, 4].slice(name.includes('deletion') ? 1 : 0);
   it.each(counts)('an open cluster stays open, %i rounds after the upgrade', (count) => {
     const world = older();
     for (let done = 0; done < count; done++) round(world);
     happen(world);
     play(world, true);
-    expect(world.api.cluster.spec.tls).toEqual({ ...PLAIN_TEXT.tls, peer: AUTO });
-    expect(openPods(world, 'peer')).toEqual([]);
+    expect(world.api.cluster.spec).toEqual({ replicas: 3 });
   });
 });
 
-it('volumes that release 0.7.0 left are closed by a new EtcdCluster', () => {
+it('volumes without a record get a closed client port, and their open peers are reported', () => {
   const world = older();
   applyAgain(world);
   settle(world, []);
-  expect([...openPods(world, 'client'), ...openPods(world, 'peer')]).toEqual([]);
+  expect(openPods(world, 'client')).toEqual([]);
+  expect(secured(world).message).toContain('{"peer":{"enabled":true}}');
   expect(world.api.claims.size).toBe(3);
 });
 
@@ -123,7 +123,7 @@ it('a cluster that is restored with its Secrets but no volume starts with the sa
   const { api } = settled();
   const world = new World(api.cluster.spec, new Prng(1));
   for (const [name, secret] of api.secrets)
-    world.api.secrets.set(name, { ...secret, owner: undefined });
+    world.api.secrets.set(name, { ...secret, owner: undefined, claimUids: [] });
   settle(world, []);
   const authority = ({ secrets }) => secrets.get('main-client-ca').fingerprint;
   expect(authority(world.api)).toBe(authority(api));
@@ -135,41 +135,54 @@ it('a cluster that starts empty after all is closed, whatever the volumes ran', 
   round(world);
   world.api.claims.clear();
   round(world);
-  expect(world.api.cluster.spec.tls).toEqual({ client: AUTO, peer: AUTO });
+  expect(world.api.cluster.status.encrypted).toEqual(['client', 'peer']);
 });
 
-it.each([{ clientCertAuth: false }, { ignoreCommonName: true }])(
-  'a section with %j returns as it was, from the status or the Pods',
-  (settings) => {
-    for (const happen of [EVENTS['kubectl replace'], EVENTS['both at once']]) {
-      const tls = { client: { ...AUTO, ...settings }, peer: AUTO };
-      const world = settled({ tls });
-      const pods = [...world.api.pods.values()].map(({ metadata }) => metadata.uid);
-      happen(world);
-      settle(world, []);
-      expect(world.api.cluster.spec.tls).toEqual(tls);
-      expect([...world.api.pods.values()].map(({ metadata }) => metadata.uid)).toEqual(pods);
-    }
-  },
-);
+it('a section that is removed keeps TLS, and loses its other settings', () => {
+  const world = settled({ tls: { client: { clientCertAuth: false } } });
+  dropTls(world);
+  settle(world, []);
+  checkPorts(world, false);
+});
+
+it('a source that is removed again, as by a rollback, is forgotten', () => {
+  const world = settled();
+  patch(world, { tls: { client: { secretRef: { name: 'mistyped' } } } });
+  round(world);
+  expect(secured(world).reason).toBe('SecretMissing');
+  dropTls(world);
+  settle(world, []);
+  expect(secured(world).status).toBe('True');
+});
+
+it('a switch to TLS goes back if its section is removed before members advertise it', () => {
+  const world = settled(PLAIN_TEXT);
+  patch(world, { tls: { client: AUTO } });
+  while (world.api.cluster.status.opened === undefined) round(world);
+  round(world);
+  dropTls(world);
+  play(world, true);
+});
 
 it.each([
-  ['an upgraded cluster', () => older()],
+  ['an upgraded cluster', () => older(), 2],
   ['one that opted out', () => settled({ tls: { client: { enabled: false } } })],
   [
     'one without client certificates',
     () => settled({ tls: { client: { clientCertAuth: false } } }),
   ],
   ['one with open peers', () => settled({ tls: { peer: { enabled: false } } })],
-])('%s is Ready and quiet, and the command of Secured closes it', (_, start) => {
+])('%s is Ready and quiet, and the command of Secured closes it', (_, start, ports = 1) => {
   const world = start();
   settle(world, []);
-  const { status, reason, message } = secured(world);
-  expect([status, reason]).toEqual(['False', 'PortOpen']);
-  expect(world.api.cluster.status.waiting).toBeUndefined();
-  const [, json] = /: kubectl patch etcdcluster main -n db --type merge -p '(.*)'$/.exec(message);
-  patch(world, JSON.parse(json).spec);
-  settle(world, []);
+  for (let count = 0; count < ports; count++) {
+    const { status, reason, message } = secured(world);
+    expect([status, reason]).toEqual(['False', 'PortOpen']);
+    expect(world.api.cluster.status.waiting).toBeUndefined();
+    const [, json] = /: kubectl patch etcdcluster main -n db --type merge -p '(.*)'$/.exec(message);
+    patch(world, JSON.parse(json).spec);
+    settle(world, []);
+  }
   checkPorts(world, false);
   expect(secured(world).status).toBe('True');
 });
@@ -181,7 +194,8 @@ it('authentication stays on when the spec loses it, until it says false', () => 
     round(world);
     expect(world.users.isEnabled).toBe(true);
   }
-  expect(world.api.cluster.spec.auth).toEqual(AUTH_SPEC.auth);
+  // Release 0.8.0 reads it there after a rollback.
+  expect(world.api.cluster.status.lastValidSpec.auth).toEqual({ enabled: true });
   patch(world, { auth: { enabled: false } });
   settle(world, []);
   patch(world, { auth: null });
@@ -189,46 +203,74 @@ it('authentication stays on when the spec loses it, until it says false', () => 
   expect([world.users.isEnabled, world.api.cluster.spec.auth]).toEqual([false, undefined]);
 });
 
-it('a port that opted out gets no certificates, and no field that would outlast the opt-out', () => {
+it('a cluster in plain text whose spec loses auth keeps the password of root', () => {
+  const world = settled({ ...AUTH_SPEC, ...PLAIN_TEXT });
+  world.api.editSpec(() => ({ replicas: 3 }));
+  play(world, true);
+  expect(world.api.cluster.status.lastValidSpec.auth).toEqual(AUTH_SPEC.auth);
+});
+
+it('a request for authentication that lacks its Secret can be taken back', () => {
+  const world = settled(PLAIN_TEXT);
+  patch(world, { auth: { enabled: true, rootSecretRef: { name: 'mistyped' } } });
+  for (let count = 0; count < 5; count++) round(world);
+  patch(world, { auth: null });
+  play(world, true);
+  expect(world.users.isEnabled).toBe(false);
+});
+
+it('authentication without a password of root is refused for a port that has kept plain text', () => {
+  const world = older();
+  patch(world, { auth: { enabled: true } });
+  for (let count = 0; count < 5; count++) round(world);
+  expect(findCondition(world.api.cluster.status.conditions, 'Ready').reason).toBe('InvalidSpec');
+  expect(world.users.isEnabled).toBe(false);
+});
+
+it('a port that opted out gets no certificates', () => {
   const { api } = settled({ tls: { client: { enabled: false } } });
-  expect(api.cluster.spec.tls).toEqual({ client: { enabled: false }, peer: AUTO });
   expect([...api.secrets.keys()].filter((name) => !name.includes('peer'))).toEqual([]);
 });
 
 it('a section that is merged into the spec of an upgraded cluster closes it', () => {
   const world = older();
   settle(world, []);
-  patch(world, { tls: { client: AUTO } });
+  patch(world, { tls: { client: AUTO, peer: AUTO } });
   settle(world, []);
   checkPorts(world, false);
 });
 
-it('a source that is merged into a filled section replaces auto', () => {
-  const world = settled();
+it('a source that is merged into a section of release 0.8.0 replaces auto', () => {
+  const world = settled({ tls: { client: AUTO, peer: AUTO } });
   patch(world, { tls: { peer: { secretRef: { name: 'own' } } } });
   round(world);
-  expect(world.api.cluster.spec.tls.peer).toEqual({ secretRef: { name: 'own' } });
+  expect(secured(world).message).toBe('there is no Secret own');
 });
 
-it("an upgrade does not roll members of etcd's image, which cannot change the peer port", () => {
-  const world = older(GO_IMAGE);
-  const pods = [...world.api.pods.values()].map(({ metadata }) => metadata.uid);
-  play(world, true);
-  expect(world.api.cluster.spec.tls).toEqual(PLAIN_TEXT.tls);
-  expect([...world.api.pods.values()].map(({ metadata }) => metadata.uid)).toEqual(pods);
+it.each([
+  [{}, { client: AUTO, peer: AUTO }],
+  [PLAIN_TEXT, PLAIN_TEXT.tls],
+])('with %j, the sections that release 0.8.0 wrote replace no Pod', (spec, tls) => {
+  const world = settled(spec);
+  const pods = () => [...world.api.pods.values()].map(({ metadata }) => metadata.uid);
+  const before = pods();
+  for (const change of [() => patch(world, { tls }), () => dropTls(world)]) {
+    change();
+    settle(world, []);
+    expect(pods()).toEqual(before);
+  }
 });
 
 it('an operator without permissions on Secrets leaves an open cluster as it is', () => {
   const world = older();
   world.areSecretsHidden = true;
   play(world, true);
-  expect(world.api.cluster.spec.tls).toEqual(PLAIN_TEXT.tls);
 });
 
 it('a cluster whose peer certificates are refused still scales and repairs', () => {
   const world = older();
   world.refused.add('issueCertificate');
-  patch(world, { replicas: 5 });
+  patch(world, { replicas: 5, tls: { peer: AUTO } });
   for (let count = 0; count < 60; count++) round(world);
   expect(world.etcd.healthyVoters()).toHaveLength(5);
   expect(secured(world).reason).toBe('CertificatesPending');
@@ -238,7 +280,7 @@ it('a takeover starts in plain text, and a section that is added later counts', 
   const bootstrap = { takeover: { endpoints: ['http://old.db.svc:2379'] } };
   const world = new World({ replicas: 3, bootstrap }, new Prng(1));
   for (let count = 0; count < 3; count++) round(world);
-  expect(world.api.cluster.spec.tls).toEqual(PLAIN_TEXT.tls);
+  expect(world.api.cluster.status.encrypted).toBeUndefined();
   patch(world, { tls: { client: AUTO } });
   round(world);
   expect(world.api.cluster.status.encrypted).toEqual(['client']);

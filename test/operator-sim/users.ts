@@ -13,14 +13,16 @@ import {
   USER_MARK_PREFIX,
   wantsAuth,
 } from '../../operator/api/auth.ts';
-import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import type {
   AuthCall,
   ObservedAuth,
   ObservedLogin,
   SeenAccount,
 } from '../../operator/model/auth.ts';
+import { asksData } from '../../operator/reconcile/lifecycle/running-schemes.ts';
 import { Violation } from './etcd-model.ts';
+import type { Owners } from './secrets.ts';
 import type { World } from './world.ts';
 
 interface User {
@@ -31,7 +33,7 @@ interface User {
 }
 
 const ROOT_SECRET = 'root-password';
-const OWN_SECRET: string = operatorSecretName('main');
+export const OWN_SECRET: string = operatorSecretName('main');
 
 export class Users {
   isEnabled = false;
@@ -39,6 +41,8 @@ export class Users {
   readonly users: Map<string, User> = new Map<string, User>();
   /** Passwords in Secrets, by name. */
   readonly secrets: Map<string, string>;
+  /** Of the Secret of the operator's user. */
+  owners: Owners | undefined;
   /** Users in the data that were made for an EtcdUser, and their marks. */
   readonly tenants: Set<string> = new Set();
   readonly marks: Set<string> = new Set();
@@ -70,32 +74,31 @@ export function isLetIn({ users, api }: World): boolean {
   });
 }
 
-export function observeLogins({ users, api }: World): Map<string, ObservedLogin> {
-  const names = api.cluster === undefined ? [] : adminsOf(api.cluster);
-  return new Map(
-    names.flatMap(({ secret }): readonly [string, ObservedLogin][] =>
-      secret === undefined
-        ? []
-        : [
-            [
-              secret,
-              users.secrets.has(secret)
-                ? { kind: 'present', isOwn: secret === OWN_SECRET }
-                : { kind: 'missing' },
-            ],
-          ],
-    ),
-  );
+export function observeLogins({ users }: World, cluster: EtcdCluster): Map<string, ObservedLogin> {
+  const look = (name: string): ObservedLogin => {
+    if (!users.secrets.has(name)) return { kind: 'missing' };
+    if (name !== OWN_SECRET) return { kind: 'present', isOwn: false };
+    const { owner, claimUids = [] } = users.owners ?? { owner: cluster.metadata.uid };
+    const isOwn = owner === cluster.metadata.uid;
+    return { kind: 'present', isOwn, claimUids, ...(owner === undefined && { isOrphan: true }) };
+  };
+  const names = adminsOf(cluster).flatMap(({ secret }) => secret ?? []);
+  return new Map(names.map((name) => [name, look(name)]));
 }
 
-export function observeUsers(world: World, isReachable: boolean): ObservedAuth | undefined {
-  const { users, api } = world;
-  if (api.cluster?.status?.clusterID === undefined || !hasAuth(api.cluster)) return undefined;
+export function observeUsers(
+  world: World,
+  cluster: EtcdCluster,
+  isReachable: boolean,
+): ObservedAuth | undefined {
+  const { users } = world;
+  const isManaged = cluster.status?.clusterID !== undefined && hasAuth(cluster);
+  if (!isManaged && !(asksData(cluster) && isReachable)) return undefined;
   if (!isReachable) return { kind: 'unknown', message: 'deadline exceeded' };
   const { isEnabled } = users;
   const accounts = new Map<string, SeenAccount>();
   if (!isLetIn(world)) return { kind: 'known', isEnabled, accounts, problem: 'refused' };
-  for (const { user, secret } of adminsOf(api.cluster)) {
+  for (const { user, secret } of adminsOf(cluster)) {
     const found = users.users.get(user);
     const password = users.secrets.get(secret ?? '');
     const canTry = isEnabled && found !== undefined && password !== undefined;

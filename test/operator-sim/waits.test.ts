@@ -134,3 +134,20 @@ it('a halted roll names the remedy for a wiped disk, and goes on after it', () =
   settle(world, []);
   expect(etcd.healthyVoters().map(({ version }) => version)).toEqual(['3.7.1', '3.7.1', '3.7.1']);
 });
+
+it.each([
+  [{}, false],
+  [{ replacement: { unhealthyAfter: '1h' } }, true],
+])('with %j, a member without claim and Pod is kept for two minutes: %s', (spec, isKept) => {
+  const world = new World({ replicas: 3, ...spec }, new Prng(1));
+  settle(world, []);
+  const [, pod] = world.api.pods.values();
+  const { name } = pod.metadata;
+  world.finishPod(pod);
+  world.api.claims.delete(`data-${name}`);
+  for (let round = 0; round < 12; round++) {
+    world.pass(10_000);
+    reconcile(world, [], { interference: { failureChance: 0 }, ageRounds: 0 });
+  }
+  expect(world.api.members.has(name)).toBe(isKept);
+});

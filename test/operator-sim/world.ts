@@ -32,6 +32,7 @@ import type {
   StatusResult,
 } from '../../operator/model/observed.ts';
 import type { Outcomes } from '../../operator/model/outcome.ts';
+import { withCompleteSpec } from '../../operator/reconcile/lifecycle/complete-spec.ts';
 import { ApiModel, type ApiSnapshot } from './api-model.ts';
 import { EtcdModel } from './etcd-model.ts';
 import { MemberFiles } from './member-files.ts';
@@ -190,7 +191,6 @@ export class World {
     this.answeredVersion = versions.sort()[0] ?? this.answeredVersion;
     const isFound = this.#isLeaderFound() && !this.hasNoEndpoints();
     const isReachable = isFound && isLetIn(this);
-    const auth = observeUsers(this, isFound);
     // Informers know objects by their label.
     const service = (name: string): Service | undefined =>
       seen.services.find(
@@ -205,7 +205,7 @@ export class World {
       .filter((pod) => isSought(pod, cluster, seen.members))
       .map((pod) => this.#placed(pod));
     const [headlessService, clientService] = [service('main-peers'), service('main-client')];
-    return {
+    const objects = withCompleteSpec({
       cluster: seen.cluster,
       members: seen.members,
       pods: pods.filter((pod) => !isStray(pod)),
@@ -219,15 +219,19 @@ export class World {
       backups: [...this.backups.values()],
       schedules: this.schedules,
       hasPolicyApi: true,
-      secrets: observeSecrets(this),
-      logins: observeLogins(this),
+    });
+    const auth = observeUsers(this, objects.cluster, isFound);
+    return {
+      ...objects,
+      secrets: observeSecrets(this, objects.cluster),
+      logins: observeLogins(this, objects.cluster),
       ...(auth === undefined ? {} : { auth }),
       usernames: this.users.usernames,
       ...(isReachable && { markedUsers: { kind: 'known', names: [...this.users.marks] } }),
       clusterDomain: 'cluster.local',
       memberList: isReachable ? this.#ownList() : this.#otherList(),
       statuses,
-      loaded: this.#loaded(seen.cluster),
+      loaded: this.#loaded(objects.cluster),
       outcomes: this.outcomes,
       ...(isReachable ? { alarms: this.#alarms() } : {}),
     };

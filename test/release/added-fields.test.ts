@@ -6,7 +6,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { expect, it } from 'vitest';
-import { RELEASE } from '../../lib/base/release.ts';
 import { ADDED_FIELDS, PREVIOUS_RELEASE } from '../../operator/kubectl/added-fields.ts';
 import { RELEASES } from '../support/releases.ts';
 
@@ -29,11 +28,12 @@ function pathsOf(schema, path: string): string[] {
   ];
 }
 
-function fieldsOf(release: string): Set<string> {
+/** Those of a commit, or of this checkout. */
+function fieldsOf(commit?: string): Set<string> {
   const texts = FILES.map((file) =>
-    release === RELEASE
+    commit === undefined
       ? readFileSync(join(ROOT, file))
-      : execFileSync('git', [...GIT, 'show', `${RELEASES[release]}:${file}`], { maxBuffer: 1e8 }),
+      : execFileSync('git', [...GIT, 'show', `${commit}:${file}`], { maxBuffer: 1e8 }),
   );
   return new Set(
     texts.flatMap((text) => {
@@ -45,7 +45,7 @@ function fieldsOf(release: string): Set<string> {
 
 // A downloaded archive has no history, but CI does.
 it.runIf(hasHistory || process.env['CI'])('lists the fields that this release added', () => {
-  const [before, now] = [PREVIOUS_RELEASE, RELEASE].map(fieldsOf);
+  const [before, now] = [fieldsOf(RELEASES[PREVIOUS_RELEASE]), fieldsOf()];
   const isOutermost = (path: string) => before.has(path.slice(0, path.lastIndexOf('.')));
   const added = [...now].filter((path) => !before.has(path) && isOutermost(path));
   expect(FILES).toHaveLength(3);

@@ -5,14 +5,16 @@ import { join, resolve } from 'node:path';
 import { compatFile } from './paths.ts';
 import { mustRun, run } from './run.ts';
 
-/** The commit of the previous release. We support the upgrade from it, and the way back. */
+/** The commits of earlier releases. */
 export const RELEASES = {
   '0.7.0': 'dfec72d3093bb5abd0215f96df834eff86143f5e',
+  '0.8.0': '81bef77089844b5151ed135b74d3613da6d473ab',
 } as const;
 
 export type Release = keyof typeof RELEASES;
 
-export const EARLIER_RELEASES = Object.keys(RELEASES) as readonly Release[];
+/** The releases that the server's tests upgrade from, and go back to. */
+export const EARLIER_RELEASES: readonly Release[] = ['0.7.0'];
 
 const BUILD_TIMEOUT_MS = 900_000;
 

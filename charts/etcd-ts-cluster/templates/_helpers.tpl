@@ -3,13 +3,14 @@
 {{- end }}
 
 {{- /*
-The section tls.client that the cluster will have, as YAML. The operator fills in one that the values lack: auto for a
-new cluster, and what it runs for an existing one.
+The section tls.client that the cluster will have, as YAML. Without one, a new cluster has auto, and an existing one
+keeps its scheme.
 */}}
 {{- define "etcd-ts-cluster.client" -}}
 {{- $tls := .Values.tls | default dict }}
 {{- $live := lookup "etcd-ts.io/v1alpha1" "EtcdCluster" .Release.Namespace (include "etcd-ts-cluster.name" .) }}
 {{- $isPlain := or $live (eq ($tls.default | default "") "PlainText") (.Values.bootstrap).takeover }}
+{{- if has "client" (dig "status" "encrypted" list $live) }}{{ $isPlain = false }}{{ end }}
 {{- $running := dig "spec" "tls" "client" (dict "enabled" (not $isPlain)) $live }}
 {{- toYaml (ternary $tls.client $running (hasKey $tls "client")) }}
 {{- end }}

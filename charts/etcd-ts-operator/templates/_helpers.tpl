@@ -18,8 +18,10 @@
 {{ .Release.Name }}-{{ include "etcd-ts-operator.name" . }}
 {{- end }}
 
+{{/* The selector of a Deployment cannot change, so an existing one keeps its name there. */}}
 {{- define "etcd-ts-operator.selectorLabels" -}}
-app.kubernetes.io/name: {{ include "etcd-ts-operator.name" . }}
+{{- $live := lookup "apps/v1" "Deployment" .Release.Namespace (include "etcd-ts-operator.fullname" .) -}}
+app.kubernetes.io/name: {{ dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" (include "etcd-ts-operator.name" .) $live }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
@@ -80,9 +82,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
 {{- if .Values.rbac.secrets }}
+{{- /* With OwnerReferencesPermissionEnforcement, as on OpenShift, adding an owner needs the verb delete. */}}
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 - apiGroups: [cert-manager.io]
   resources: [certificates]
   verbs: [get, create, patch]

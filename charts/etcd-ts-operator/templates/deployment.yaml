@@ -11,6 +11,13 @@ spec:
   # Nothing keeps two from acting at once but that the old one is gone before the new one starts.
   strategy:
     type: Recreate
+  {{- else }}
+  {{- /* Kubernetes' defaults. Helm 4 removes only fields that it has set, and Recreate forbids these. */}}
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 25%
   {{- end }}
   selector:
     matchLabels:

@@ -158,15 +158,15 @@ export interface EtcdClusterSpec {
     /** Entries of /etc/hosts. */
     readonly hostAliases?: readonly PassedOn[];
   };
-  /** Encryption. In a new cluster, the operator sets auto for a port without a section. Removing a section changes nothing: the operator writes it again. */
+  /** Encryption. A port without a section keeps its scheme, and uses TLS in a new cluster. */
   readonly tls?: {
-    /** What a port without a section gets (default: Auto). The operator sets PlainText for a cluster that already runs in plain text. It never turns TLS off. */
+    /** What a port without a section gets in a new cluster (default: Auto). It never turns TLS off. */
     readonly default?: 'Auto' | 'PlainText';
     /** The port for clients. */
     readonly client?: {
       /** Whether the port uses TLS (default: true). A running cluster is changed without a failed call. */
       readonly enabled?: boolean;
-      /** The operator creates a certificate authority and certificates, and renews them. The operator sets this field if the port has no other source, and removes it if it has one. */
+      /** The operator creates a certificate authority and certificates, and renews them. This is the default for a port without another source. */
       readonly auto?: boolean;
       /** A Secret in the same namespace with tls.crt, tls.key and ca.crt. Renewed files are read without a restart. */
       readonly secretRef?: {
@@ -205,7 +205,7 @@ export interface EtcdClusterSpec {
     readonly peer?: {
       /** Whether the port uses TLS (default: true). A running cluster is changed without a failed call. */
       readonly enabled?: boolean;
-      /** The operator creates a certificate authority and certificates, and renews them. The operator sets this field if the port has no other source, and removes it if it has one. */
+      /** The operator creates a certificate authority and certificates, and renews them. This is the default for a port without another source. */
       readonly auto?: boolean;
       /** A Secret in the same namespace with tls.crt, tls.key and ca.crt. Renewed files are read without a restart. */
       readonly secretRef?: {
@@ -235,7 +235,7 @@ export interface EtcdClusterSpec {
   };
   /** etcd's users and roles. Create users with EtcdUser objects, or with etcdctl. */
   readonly auth?: {
-    /** Enables authentication. Only false disables it again, which keeps users and roles. */
+    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it stays as the data has it. */
     readonly enabled?: boolean;
     /** Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams). */
     readonly endRevokedStreams?: boolean;
@@ -391,6 +391,8 @@ export interface EtcdClusterSpec {
     readonly loadBalancerSourceRanges?: readonly string[];
     /** Local preserves client addresses and only uses nodes with a member (default: Cluster). */
     readonly externalTrafficPolicy?: 'Cluster' | 'Local';
+    /** Prefers members near the client. Needs Kubernetes 1.31. */
+    readonly trafficDistribution?: 'PreferClose' | 'PreferSameZone' | 'PreferSameNode';
     /** Additional ports, like those of sidecars. The port client (2379) always exists. */
     readonly ports?: readonly {
       /** Name. */

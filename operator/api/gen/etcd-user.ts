@@ -72,7 +72,7 @@ export interface EtcdUserSpec {
 export interface EtcdUserStatus {
   /** Generation of spec that was observed. */
   readonly observedGeneration?: number;
-  /** Name of the user in etcd. */
+  /** Name of the user in etcd. It has a suffix such as ~2 if a deleted EtcdUser had a certificate for its name. */
   readonly username?: string;
   /** Secret with its credentials. */
   readonly secretName?: string;

@@ -12,18 +12,20 @@ import { awaitBackup, awaitRestored, noteRestored } from '../backups/restore.ts'
 import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { awaitLogin, awaitRoot } from '../users/auth.ts';
-import { removeFormerUsers } from '../users/former-users.ts';
+import { removeFormerUsers, startsFromEarlierData } from '../users/former-users.ts';
 import { originsOf } from '../view/identity.ts';
 import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
-import { adoptSecrets, adoptVolumes, awaitAdopted } from './kept-volumes.ts';
+import { adoptSecrets, adoptVolumes, awaitAdopted, dropKeptSecrets } from './kept-volumes.ts';
+import { asksData } from './running-schemes.ts';
 
 export function bootstrapCluster(view: ClusterView): Step | undefined {
   if (view.clusterId !== undefined) return undefined;
   return (
-    latchClusterId(view) ??
+    // A cluster with an ID adopts nothing, and a majority of the volumes may serve already.
     adoptVolumes(view) ??
+    latchClusterId(view) ??
     awaitSecrets(view) ??
     awaitBackup(view) ??
     createSeed(view) ??
@@ -38,6 +40,12 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
 
 /** A backup tool may have restored the cluster's Secrets without their owner, and no volume. */
 function awaitSecrets(view: ClusterView): Step | undefined {
+  if (dropKeptSecrets(view).length > 0)
+    return {
+      actions: [],
+      reason: 'Creating',
+      message: 'deleting the Secrets of an earlier cluster',
+    };
   const step = awaitCertificates(view) ?? awaitRoot(view);
   const all = [...view.observed.secrets.values(), ...view.observed.logins.values()];
   const hasOrphans = all.some((seen) => seen.kind === 'present' && seen.isOrphan === true);
@@ -58,6 +66,9 @@ function latchClusterId(view: ClusterView): Step | undefined {
   if (view.unknownMembers.length > 0 && originsOf(view.observed).size === 0) return undefined;
   const unready = awaitRestored(view) ?? removeFormerUsers(view);
   if (unready !== undefined) return unready;
+  const isUnasked = asksData(view.cluster) && view.observed.auth?.kind !== 'known';
+  if (isUnasked && startsFromEarlierData(view.observed))
+    return { actions: [], reason: 'Creating', message: 'asking whether the data has users' };
   const { actions, latches } = noteRestored(view);
   return {
     actions,

@@ -20,7 +20,7 @@ import type { ClusterView } from '../view/view.ts';
 import { adoptSecrets, adoptVolume, clusterOf, keptVolumes } from './kept-volumes.ts';
 
 /** Velero puts the name of the restore on everything it creates. */
-const LABEL_RESTORE = 'velero.io/restore-name';
+export const LABEL_RESTORE = 'velero.io/restore-name';
 const TOKEN_FLAG = '--initial-cluster-token=';
 
 interface Found {

@@ -95,7 +95,7 @@ function cleanUpUnrecorded({
  */
 export function continueRemoval(view: ClusterView): Step | undefined {
   for (const member of view.members) {
-    if (!isLeaving(member) || member.listed === undefined) continue;
+    if (!isLeaving(member) || member.listed === undefined || member.phase === 'Dormant') continue;
     const step = cancelLeaving(view, member) ?? removeMember(view, member);
     if (step !== undefined) return step;
   }

@@ -12,7 +12,6 @@ import type { ClusterView } from '../view/view.ts';
  * Writes that the cluster needs to match its spec. Cleanup is not included and may finish later.
  */
 const NEEDED: ReadonlySet<ActionKind> = new Set([
-  'fillSpec',
   'createMember',
   'createClaim',
   'createPod',

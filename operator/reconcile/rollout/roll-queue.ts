@@ -1,7 +1,6 @@
 // Plans for a cluster that waits for other clusters to roll (roll-limit.ts): everything except
 // replacing healthy Pods for their configuration or image.
 
-import { wantedEncryption } from '../../api/tls.ts';
 import { scale } from '../members/scale.ts';
 import { defragment } from '../storage/defragment.ts';
 import { hasOldPod } from '../view/pod-problems.ts';
@@ -15,16 +14,8 @@ export type RollState = 'current' | 'mixed' | 'old';
 export function rollStateOf(view: ClusterView): RollState {
   const running = stayingVoters(view).filter(({ pod }) => pod !== undefined);
   const old = running.filter((member) => hasOldPod(view, member));
-  if (old.length === 0) return stateOfPeers(view);
+  if (old.length === 0) return 'current';
   return old.length < running.length ? 'mixed' : 'old';
-}
-
-/** The peers' move to TLS after an upgrade takes two rolls, for which a cluster keeps its slot. */
-function stateOfPeers({ cluster, context, observed, spec }: ClusterView): RollState {
-  if (spec.replicas === 0 || context.opened.includes('client')) return 'current';
-  if (context.opened.includes('peer')) return 'mixed';
-  const isWanted = wantedEncryption(cluster.spec).includes('peer') || observed.specFill?.tls?.peer;
-  return isWanted && !context.encrypted.includes('peer') ? 'old' : 'current';
 }
 
 const QUEUED: Step = {

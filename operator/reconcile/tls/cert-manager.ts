@@ -4,10 +4,12 @@ import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildRequests } from '../../specs/cert-manager.ts';
+import { renewalMsOf } from '../view/authorities.ts';
+import { ISSUER_ASKED_MS, ISSUER_URGED_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
 
 export function reconcileRequests(view: ClusterView): readonly Action[] {
-  return buildRequests(view.context).flatMap((certificate) => {
+  return buildRequests(view.context, (name) => serialOf(view, name)).flatMap((certificate) => {
     const { name, annotations } = certificate.metadata;
     const seen = view.observed.requests?.get(name);
     if (seen === undefined || seen.kind === 'unknown' || seen.kind === 'notInstalled') return [];
@@ -20,6 +22,20 @@ export function reconcileRequests(view: ClusterView): readonly Action[] {
     const action: Action = { kind: 'applyCertificate', certificate, event };
     return inChain(name, [isThere ? { ...action, isRoutine: true } : action]);
   });
+}
+
+/**
+ * cert-manager issues again when the subject changes, but not when its CA does. While a new CA is
+ * expected, the subject's serial number therefore changes from time to time.
+ */
+function serialOf({ observed, nowMs }: ClusterView, name: string): string | undefined {
+  const seen = observed.secrets.get(name);
+  const { authority } = (seen?.kind === 'present' && seen.certificate) || {};
+  const isExpected = authority !== undefined && nowMs >= renewalMsOf(authority);
+  if (!isExpected && observed.hasIssuerChanged !== true) return undefined;
+  const hasTime =
+    !observed.hasIssuerChanged && (authority?.notAfterMs ?? 0) - nowMs > ISSUER_ASKED_MS;
+  return String(nowMs - (nowMs % (hasTime ? ISSUER_ASKED_MS : ISSUER_URGED_MS)));
 }
 
 /** True when the Certificate, or the Secret that cert-manager would overwrite, is not ours. */

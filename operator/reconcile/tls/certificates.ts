@@ -24,7 +24,7 @@ import type {
   PresentSecret,
 } from '../../model/secrets.ts';
 import { buildCertificates, buildCopies, memberWildcard } from '../../specs/certificates.ts';
-import { leafOf, wantedAuthorities } from '../view/authorities.ts';
+import { leafOf, renewalMsOf, wantedAuthorities } from '../view/authorities.ts';
 import { RENEWED_AT_FRACTION } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -221,10 +221,10 @@ export function isPremature(
   return aheadMs > 0 && aheadMs < (notAfterMs - notBeforeMs) * (1 - RENEWED_AT_FRACTION);
 }
 
+/** A certificate that ends with its CA gains nothing from a renewal by that CA. */
 export function isDue({ certificate }: Pick<PresentSecret, 'certificate'>, nowMs: number): boolean {
   if (certificate === undefined) return true;
-  const { notBeforeMs, notAfterMs } = certificate;
-  return nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_FRACTION;
+  return certificate.authority === undefined && nowMs >= renewalMsOf(certificate);
 }
 
 /**
@@ -283,7 +283,8 @@ function problemWith({ nowMs, context, observed }: ClusterView, name: string): T
   const { certificate, problem } = seen;
   if (certificate === undefined) return invalid(problem ?? 'it has no certificate');
   if (certificate.notAfterMs <= nowMs) {
-    return invalid(`tls.crt has expired on ${formatTime(certificate.notAfterMs)}`);
+    const file = certificate.authority === undefined ? 'tls.crt' : 'the CA of tls.crt';
+    return invalid(`${file} has expired on ${formatTime(certificate.notAfterMs)}`);
   }
   const needed = memberWildcard(context);
   const isOfClients = name === issuedNames(context.name).client;

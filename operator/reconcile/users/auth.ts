@@ -273,17 +273,18 @@ function problemWithRootSecret({ cluster, observed }: ClusterView): Trouble | un
   return seen.problem === undefined ? undefined : trouble('RootSecretInvalid', seen.problem);
 }
 
-/** Set before authentication is enabled, and kept until members report that it is disabled. */
-export function authIn({
-  cluster,
-  observed,
-  clusterId,
-}: ClusterView): Pick<EtcdClusterStatus, 'authEnabled'> {
-  const { auth } = observed;
-  const isOff = auth?.kind === 'known' && !auth.isEnabled;
+/**
+ * Set just before authentication is enabled, and kept until members report that it is disabled. A
+ * request that still lacks its Secret is not recorded, so that a rollback takes it back.
+ */
+export function authIn(view: ClusterView): Pick<EtcdClusterStatus, 'authEnabled'> {
+  const { cluster, observed, clusterId } = view;
+  const isEnabled = observed.auth?.kind === 'known' ? observed.auth.isEnabled : undefined;
+  const isRecorded = cluster.status?.authEnabled === true;
+  const isDue = clusterId !== undefined && (isEnabled || problemWithSecret(view) === undefined);
   const isOurs = wantsAuth(cluster)
-    ? clusterId !== undefined && !isTakingOver(cluster)
-    : hasAuth(cluster) && !isOff;
+    ? (isRecorded || isDue) && !isTakingOver(cluster)
+    : isRecorded && isEnabled !== false;
   return isOurs ? { authEnabled: true } : {};
 }
 

@@ -17,7 +17,12 @@ export function wantedExtras({ spec }: EtcdUser, cluster: EtcdCluster): Extras {
       Object.entries(all).filter(([key]) => !(key in own) && !key.startsWith('etcd-ts.io/')),
     );
   return {
-    values: endpointOf(cluster),
+    // A copy may have taken the name hostPort, which is not reserved.
+    values: Object.fromEntries(
+      Object.entries(endpointOf(cluster)).filter(
+        ([key]) => !secretKeys.some(({ name }) => name === key),
+      ),
+    ),
     copies: Object.fromEntries(secretKeys.map(({ name, from }) => [name, from])),
     labels: others(secretTemplate?.labels),
     annotations: others(secretTemplate?.annotations),
@@ -43,5 +48,6 @@ function endpointOf(cluster: EtcdCluster): StringMap {
   const { name, namespace = 'default' } = cluster.metadata;
   const host = `${clientServiceName(name)}.${namespace}.svc`;
   const scheme = encryptionOf(cluster).includes('client') ? 'https' : 'http';
-  return { endpoints: `${scheme}://${host}:${PORTS.client}`, host, port: String(PORTS.client) };
+  const hostPort = `${host}:${PORTS.client}`;
+  return { endpoints: `${scheme}://${hostPort}`, host, port: String(PORTS.client), hostPort };
 }

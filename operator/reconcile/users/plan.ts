@@ -8,27 +8,30 @@ import { issuesJwts, userMarkOf, usesCommonName, wantsAuth } from '../../api/aut
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import {
+  commonNameOf,
   type EtcdUser,
   USER_FINALIZER,
   usernameOf,
   userSecretName,
   validateUser,
+  wantedUsername,
 } from '../../api/etcd-user.ts';
 import type { EtcdUserStatus } from '../../api/gen/etcd-user.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
+import { changeUsernames, nextUsername, usernamesSecretOf } from '../../api/usernames.ts';
 import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/users.ts';
-import { CONDITION_AGE_MS_MAX } from '../view/limits.ts';
+import { CONDITION_AGE_MS_MAX, DELETED_TOGETHER_MS } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { hasPassword, keepSecret, problemWithSecret, type Verdict } from './credentials.ts';
 import { problemWithExtras } from './extra-keys.ts';
 import { callsToRemove } from './former-users.ts';
 import { overlap, permissionsOf } from './permissions.ts';
 import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
-import { problemWithTls } from './user-certificate.ts';
+import { hasIssuerChanged, problemWithTls } from './user-certificate.ts';
 
 /** The calls that change what a user may do, and need no password. */
 const RIGHTS: readonly AuthCall['call'][] = [
@@ -43,7 +46,7 @@ const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created'
 export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined {
   const { user } = known;
   const { metadata } = user;
-  if (metadata.deletionTimestamp !== undefined) return leave(known);
+  if (metadata.deletionTimestamp !== undefined) return leave(known, nowMs);
   const trouble = problemWith(known, nowMs);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   if (metadata.finalizers?.includes(USER_FINALIZER) === true) return undefined;
@@ -63,7 +66,8 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   // Recorded just before the first change, so that an EtcdUser deletes only the user created for
   // it.
   if (!isRecorded) {
-    const recorded = { username, secretName: userSecretName(user) };
+    const next = nextUsername(seen.usernames ?? [], wantedUsername(user));
+    const recorded = { username: next, secretName: userSecretName(user) };
     return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
   }
   const wanted = permissionsOf(user.spec.permissions ?? []);
@@ -80,6 +84,7 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const requests = writes.filter(({ kind }) => kind === 'applyCertificate');
   const acts = [
     ...rights.map(actOf),
+    ...(secret.kind === 'present' || writes.length > 0 ? recordName(seen) : []),
     ...writes.filter((act) => !requests.includes(act)),
     ...calls.filter((call) => !rights.includes(call)).map(actOf),
     ...requests,
@@ -96,6 +101,16 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
     acts: [...markUser(seen, changes).map(actOf), ...acts],
     status: { ...status, ...tenancy.status, ...(expires && { expires: formatTime(expires) }) },
   };
+}
+
+/** Comes before the first certificate, so that every name in one can be retired. */
+function recordName({ user, cluster, usernames }: ObservedUser): readonly UserAct[] {
+  if (!cluster || !usernames || !usesCommonName(cluster) || commonNameOf(user) === '') return [];
+  const named = [usernameOf(user)];
+  if (changeUsernames(usernames, { named }).join() === usernames.join()) return [];
+  const name = usernamesSecretOf(cluster);
+  const event = normal('SecretUpdated', `${name}: a certificate names the user ${named}`);
+  return [{ kind: 'recordUsernames', name, named, event }];
 }
 
 /** Comes first, so that no backup has the user unmarked. Alone, it is not worth ending all JWTs. */
@@ -171,16 +186,18 @@ function adviceFor(cluster: EtcdCluster): string {
 
 /** The EtcdUser that holds the username keeps it. If none does, the oldest gets it. */
 function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
-  const username = usernameOf(user);
+  const username = wantedUsername(user);
   const rank = ({ metadata, status }: EtcdUser): string =>
-    `${status?.username === username ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
+    `${status?.username === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
   const [first = user] = all
-    .filter((each) => usernameOf(each) === username)
+    .filter((each) => wantedUsername(each) === username)
     .sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
   return first.metadata.name;
 }
 
 function verdictAtRest(seen: ObservedUser, isRecorded: boolean, nowMs: number): Verdict {
+  if (hasIssuerChanged(seen, nowMs))
+    return { reason: 'IssuerChanged', message: "waiting until members trust the issuer's new CA" };
   const flaw = problemWithTls(seen, nowMs);
   if (flaw !== undefined) return { reason: 'CertificateMissing', message: flaw };
   if (hasTenancy(seen.user) && seen.account.tenancy === undefined) {
@@ -196,23 +213,29 @@ function verdictAtRest(seen: ObservedUser, isRecorded: boolean, nowMs: number): 
 }
 
 /** Like Kamaji, deletes the user and its role first, then its keys, once they cannot be written. */
-function leave({ user, cluster, all }: KnownUser): UserStep {
+function leave({ user, cluster, all }: KnownUser, nowMs: number): UserStep {
   const { metadata, spec, status = {} } = user;
   if (metadata.finalizers?.includes(USER_FINALIZER) !== true) return { acts: [], status };
   const isClusterGone = cluster === undefined || cluster.metadata.deletionTimestamp !== undefined;
   const username = status.username;
-  const calls: AuthCall[] = [];
+  const acts: UserAct[] = [];
   if (username !== undefined && !isClusterGone) {
-    calls.push(...callsToRemove(username));
-    calls.push(...releaseQuotas({ user, all }));
+    // A user that is deleted together with its cluster keeps its name, whichever goes first.
+    const ageMs = Math.abs(nowMs - (parseTime(metadata.deletionTimestamp) ?? 0));
+    if (usesCommonName(cluster) && ageMs < DELETED_TOGETHER_MS)
+      return { acts: [actOf({ call: 'userDelete', user: username })], status };
+    const calls = [...callsToRemove(username), ...releaseQuotas({ user, all })];
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
+    const [name, retired] = [usernamesSecretOf(cluster), [wantedUsername(user)]];
+    const event = normal('UserChanged', `user ${username}: any certificate with this name is void`);
+    acts.push(...calls.map(actOf), { kind: 'recordUsernames', name, retired, event });
   }
   const text =
     username === undefined
       ? 'no user was created'
       : `the user ${username} is gone from the cluster`;
   const event = normal('FinalizerRemoved', text);
-  return { acts: [...calls.map(actOf), { kind: 'removeUserFinalizer', event }], status };
+  return { acts: [...acts, { kind: 'removeUserFinalizer', event }], status };
 }
 
 function keysToDelete(user: EtcdUser, all: readonly EtcdUser[]): readonly AuthCall[] {

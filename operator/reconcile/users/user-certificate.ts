@@ -139,3 +139,11 @@ function leafIn(seen: ObservedSecret | undefined): Leaf | undefined {
   if (seen?.kind !== 'present' || !seen.isOwn || seen.certificate === undefined) return undefined;
   return { ...seen, certificate: seen.certificate };
 }
+
+/** True if the certificate is due, and its renewal is held back because members would refuse it. */
+export function hasIssuerChanged({ secret, issuer, server }: Seen, nowMs: number): boolean {
+  const trusted = leafIn(server)?.trusted;
+  if (issuer?.kind !== 'issued' || trusted === undefined) return false;
+  const isNeeded = secret.kind !== 'present' || isDue(secret, nowMs);
+  return isNeeded && !trusted.includes(issuer.certificate.signer);
+}

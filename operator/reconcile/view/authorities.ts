@@ -3,8 +3,9 @@
 import { fingerprint } from '../../api/hash.ts';
 import { ANNOTATION_AUTHORITIES } from '../../api/labels.ts';
 import { copiedSecrets, SURFACES, type Surface, tlsSecretNames } from '../../api/tls.ts';
-import type { CertificateFacts, PresentSecret } from '../../model/secrets.ts';
+import type { CertificateFacts, Lifetime, PresentSecret } from '../../model/secrets.ts';
 import { takesTls } from '../../specs/context.ts';
+import { RENEWED_AT_FRACTION } from './limits.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 /** A Secret that members, the operator or clients use. */
@@ -78,4 +79,8 @@ export function leafOf({ observed }: ClusterView, name: string): Leaf | undefine
 export function memberLeaf(view: ClusterView, { surface }: Side): Leaf | undefined {
   const { server, peer } = tlsSecretNames(view.context.name);
   return leafOf(view, surface === 'client' ? server : peer);
+}
+
+export function renewalMsOf({ notBeforeMs, notAfterMs }: Lifetime): number {
+  return notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_FRACTION;
 }

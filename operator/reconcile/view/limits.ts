@@ -215,3 +215,15 @@ export const OLD_CLIENTS_WAIT_MS_MAX: number = 28 * 86_400_000;
 
 /** That wait also ends this long before the old CA or the members' old certificate expires. */
 export const OLD_CLIENTS_MARGIN_MS = 3_600_000;
+
+/** An issuer whose CA is due for renewal is asked this often, since it may charge for each time. */
+export const ISSUER_ASKED_MS = 86_400_000;
+
+/** The same on the CA's last day and after it, and while an EtcdUser waits for the new CA. */
+export const ISSUER_URGED_MS = 3_600_000;
+
+/** kubectl and Helm delete the objects of one manifest within this time of each other. */
+export const DELETED_TOGETHER_MS = 3_000;
+
+/** A member without its claim and its Pod cannot recover, unless a tool restores the claim now. */
+export const GONE_WAIT_MS = 30_000;

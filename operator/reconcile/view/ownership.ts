@@ -2,10 +2,10 @@
 
 import type { Pod } from '../../api/kube-objects.ts';
 import type { ObjectMeta } from '../../api/meta.ts';
-import type { Observed } from '../../model/observed.ts';
+import type { ObservedObjects } from '../../model/observed.ts';
 
 /** The Pods whose settings the cluster continues: its own, and those that it is about to adopt. */
-export function continuedPods({ cluster, pods, strayPods = [] }: Observed): readonly Pod[] {
+export function continuedPods({ cluster, pods, strayPods = [] }: ObservedObjects): readonly Pod[] {
   if (cluster.status?.clusterID !== undefined) return pods;
   return [...pods, ...strayPods.filter((pod) => isStaying(pod) && !hasOwner(pod.metadata))];
 }

@@ -1,6 +1,7 @@
 // Says when a member has been unhealthy for long enough to be replaced. The timer pauses, and keeps
 // the time so far, while the downtime is not the member's own fault. member-records.ts stores it.
 import { parseTime } from '../../api/time.ts';
+import { GONE_WAIT_MS } from './limits.ts';
 import { nodeWaitOf } from './node-wait.ts';
 import { podOutcome } from './outcomes.ts';
 import { isVolumeGoing } from './pod-problems.ts';
@@ -14,7 +15,10 @@ export function isTimerPaused(view: ClusterView, member: MemberView): boolean {
 export function replacementDueMs(view: ClusterView, member: MemberView): number {
   const sinceMs = resumedSinceMs(view, member);
   if (sinceMs === undefined || isExcused(view, member)) return Number.POSITIVE_INFINITY;
-  return nodeWaitOf(view, member)?.untilMs ?? sinceMs + view.spec.unhealthyAfterMs;
+  const isGone = view.spec.storage.medium === 'Disk' && (member.claim ?? member.pod) === undefined;
+  const isChosen = view.cluster.spec.replacement?.unhealthyAfter !== undefined;
+  const waitMs = isGone && !isChosen ? GONE_WAIT_MS : view.spec.unhealthyAfterMs;
+  return nodeWaitOf(view, member)?.untilMs ?? sinceMs + waitMs;
 }
 
 /** The start of the timer if its pause ends now. */

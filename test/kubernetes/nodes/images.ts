@@ -25,6 +25,8 @@ const SIDECAR_IMAGE = 'docker.io/fluent/fluent-bit:3.1';
 
 export const ARCHITECTURE: Architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
 export const CACHE: string = join(ROOT, '.cache/image');
+/** The archive of this checkout's image. */
+export const OWN_IMAGE: string = join(NODES_FOLDER, 'images/etcd-ts.tar');
 export const IMAGE_MS = 600_000;
 const PATH = 'PATH=/usr/local/bin:/usr/bin:/bin';
 
@@ -35,8 +37,7 @@ const PATH = 'PATH=/usr/local/bin:/usr/bin:/bin';
 export async function prepareImages(): Promise<void> {
   const folder = join(NODES_FOLDER, 'images');
   mkdirSync(folder, { recursive: true });
-  const output = join(folder, 'etcd-ts.tar');
-  await runToEnd(process.execPath, ['dist/scripts/build-image.js', `--output=${output}`]);
+  await runToEnd(process.execPath, ['dist/scripts/build-image.js', `--output=${OWN_IMAGE}`]);
   const pause = await cachedImage('pause-and-sidecar', makePause);
   copyFileSync(pause, join(folder, 'pause-and-sidecar.tar'));
   copyFileSync(await debianEtcdImage(), join(folder, 'debian-etcd.tar'));

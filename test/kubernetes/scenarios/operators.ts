@@ -151,7 +151,11 @@ const twoOperators: Scenario = {
     const hung = await takesOver(third);
     second.resume();
     // It finds that its time is over before it does anything.
-    await stage.within(15_000, 'the one that hung has ended', () => !second.isRunning);
+    await until('the one that hung has stepped down', async () => !(await leads(second)));
+    await stage.losePod(stage.follower());
+    await stage.told();
+    await third.kill();
+    await takesOver(second);
     await stage.losePod(stage.follower());
     return `takeover after ${killed.toFixed(1)} s when killed, ${hung.toFixed(1)} s when hung`;
   },

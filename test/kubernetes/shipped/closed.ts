@@ -11,7 +11,6 @@ import { checkKeys, connect, endpointsOf, Traffic } from './traffic.ts';
 import { STEP_MS, type Workspace } from './workspace.ts';
 
 const SAMPLE = 'manifests/samples/three-members.yaml';
-const AUTO = { auto: true };
 
 export async function runClosed(space: Workspace): Promise<string> {
   const sinceMs = performance.now();
@@ -23,7 +22,7 @@ kubectl wait --for=condition=Ready --timeout=5m etcdcluster/main`);
   const pods = await podsOf(space);
   for (const lose of [() => {}, replace, loseStatus]) {
     await lose(space);
-    await settled(space, { client: AUTO, peer: AUTO });
+    await settled(space, ['client', 'peer']);
     await checkClosed(space);
     match(await space.etcdctl('main', 'get', 'greeting'), /hello/);
   }
@@ -57,12 +56,11 @@ export async function runStaysOpen(space: Workspace): Promise<string> {
     traffic = await Traffic.start(access);
     await space.shell(upgrade);
     const check = async (): Promise<void> => {
-      await settled(space, { default: 'PlainText', peer: AUTO });
+      await settled(space, undefined);
       await traffic.check();
       await checkKeys(access, new Map(traffic.acknowledged));
     };
     await check();
-    await checkPeersClosed(space);
     const pods = await podsOf(space);
     match(await space.shell(`${helm}\nhelm test main`), /Phase: +Succeeded/);
     for (const lose of [() => {}, loseStatus, replace]) {
@@ -74,7 +72,7 @@ export async function runStaysOpen(space: Workspace): Promise<string> {
 
     const message = await space.reason('main', 'Secured', 'PortOpen');
     await space.shell(message.slice(message.indexOf('kubectl')));
-    const tls = { client: { reloadWithin: '1s' } };
+    const tls = { client: { reloadWithin: '1s' }, peer: {} };
     await space.rig.kube.patch(space.path('EtcdCluster', 'main'), { spec: { tls } });
     await space.condition('EtcdCluster', 'main', 'Secured');
     await space.ready('main');
@@ -97,14 +95,15 @@ async function loseStatus(space: Workspace): Promise<void> {
   await space.kubectl('patch', 'etcdcluster/main', '--subresource=status', '--type=json', patch);
 }
 
-/** Until the spec has this `tls`, and the cluster is Ready with peers that use only TLS. */
-async function settled(space: Workspace, tls: unknown): Promise<void> {
+/** Until the cluster is Ready with TLS on these ports, of which its spec says nothing. */
+async function settled(space: Workspace, encrypted: readonly string[] | undefined): Promise<void> {
   const isThere = async (): Promise<boolean> => {
     const status = await space.ready('main');
     const cluster = await space.rig.kube.get(space.path('EtcdCluster', 'main'));
-    deepStrictEqual(recordAt(cluster, 'spec', 'tls'), tls);
+    deepStrictEqual(recordAt(cluster, 'spec', 'tls'), {});
+    deepStrictEqual(status['encrypted'], encrypted);
     strictEqual(listAt(status, 'members').length, 3);
-    return status['encrypted']?.includes('peer') === true && status['opened'] === undefined;
+    return status['opened'] === undefined;
   };
   await until('the cluster is at rest', isThere, 2 * STEP_MS);
 }

@@ -1,6 +1,6 @@
 // The procedures and faults that run on the nodes beside examples and life cycles.
 
-import { EARLIER_RELEASES } from '../../support/releases.ts';
+import { PREVIOUS_RELEASE } from '../../../operator/kubectl/added-fields.ts';
 import { runClosed, runStaysOpen } from './closed.ts';
 import { runApisix, runMilvus } from './consumers/chart-values.ts';
 import { runHyperShift } from './consumers/hypershift.ts';
@@ -95,14 +95,12 @@ export const PROCEDURES: readonly Job[] = [
   { name: 'large-store', title: 'needs no maintenance', run: runLargeStore, isAlone: true },
   { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
   { name: 'stays-open', title: 'after an upgrade from 0.7.0', run: runStaysOpen, isAlone: true },
-  ...EARLIER_RELEASES.map(
-    (release): Job => ({
-      name: `back-to-${release}`,
-      title: 'and forward again, by the manual',
-      run: (space) => runRollBack(space, release),
-      isAlone: true,
-    }),
-  ),
+  {
+    name: `back-to-${PREVIOUS_RELEASE}`,
+    title: 'and forward again, by the manual',
+    run: (space) => runRollBack(space, PREVIOUS_RELEASE),
+    isAlone: true,
+  },
   // Last, since it leaves nodes with other names.
   {
     name: 'node-upgrades',

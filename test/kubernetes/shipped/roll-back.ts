@@ -3,10 +3,12 @@
 // are written to throughout; they must keep every key, member and volume.
 import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
 import { randomBytes } from 'node:crypto';
+import { RELEASE } from '../../../lib/base/release.ts';
 import { listAt } from '../../../operator/kube/decode.ts';
+import { PREVIOUS_RELEASE } from '../../../operator/kubectl/added-fields.ts';
 import { builtRelease, type Release } from '../../support/releases.ts';
 import { until } from '../../support/until.ts';
-import { releaseImage } from '../nodes/images.ts';
+import { OWN_IMAGE, releaseImage } from '../nodes/images.ts';
 import type { Combination } from './combinations.ts';
 import { shellBlocks } from './examples.ts';
 import { Features } from './features.ts';
@@ -36,20 +38,32 @@ export async function runRollBack(space: Workspace, release: Release): Promise<s
     await space.shell(members.replace(/--to=\S+/, `--to=${release}`));
     await check(true);
     await space.shell(operator, await builtRelease(release));
+    await useImageOf(space, release);
     // The old operator has to build and start a Pod on each volume, whether or not it rolls.
     const spec = { options: { snapshotCount: 500 } };
     for (const { access } of used) {
       await space.rig.kube.patch(space.path('EtcdCluster', access.cluster), { spec });
     }
     await check(true);
+    await useImageOf(space, 'this checkout');
     await space.shell(upgrade);
     for (const name of ['one', 'main']) await space.shell(forward.replaceAll('main', name));
     await check(false);
     return `${used.map(({ traffic }) => traffic.acknowledged.size).join(' and ')} writes kept`;
   } finally {
     await Promise.all(used.map(({ traffic }) => traffic.stop()));
+    await useImageOf(space, 'this checkout');
     await space.rig.kubectl.installOperator();
   }
+}
+
+/** Until the version is raised, both images have one tag, so the manifests restart no operator. */
+export async function useImageOf(space: Workspace, release: Release | 'this checkout') {
+  if (RELEASE !== PREVIOUS_RELEASE) return;
+  await space.rig.loadImage(release === 'this checkout' ? OWN_IMAGE : await releaseImage(release));
+  const operator = ['-n', 'etcd-ts-system', 'deployment/etcd-ts-operator'];
+  await space.rig.kubectl.run('rollout', 'restart', ...operator);
+  await space.rig.kubectl.run('rollout', 'status', '--timeout=120s', ...operator);
 }
 
 async function start(
@@ -97,7 +111,7 @@ async function checkCluster({ access, traffic }: Used, release: Release, isBack:
     '--output=jsonpath={.items[*].spec.containers[0].image}',
   );
   ok(
-    images.split(' ').every((image) => image.endsWith(`:v${release}`) === isBack),
+    images.split(' ').every((image) => image.endsWith(`:v${isBack ? release : RELEASE}`)),
     images,
   );
   await traffic.check();

@@ -13,7 +13,6 @@ const NAME = 'etcd-ts-operator';
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/ops/leases';
 const LEASE = `${LEASES}/${NAME}`;
 const CLUSTERS = '/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdclusters';
-const EVENTS = '/api/v1/namespaces/db/events';
 
 let folder: string;
 let stop: AbortController;
@@ -66,32 +65,30 @@ describe('the operator', () => {
     await server.stop();
   });
 
-  it('flushes pending Events and exits with 1 when it loses its Lease', async () => {
+  it('stops acting when it loses its Lease, and acts again once it has it back', async () => {
     const server = new FakeApiServer();
-    const told = (): readonly string[] =>
-      [...server.objects.keys()].filter((key) => key.startsWith(EVENTS));
-    let fail = (_status: number): void => {};
-    server.holding = (request) =>
-      request === `POST ${EVENTS}` && !lines.includes('the lease was lost')
-        ? new Promise((resolve) => {
-            fail = resolve;
-          })
-        : undefined;
+    const ended = run(await server.start(), '--watch-namespace=db');
+    const giveTo = (holderIdentity: string) => {
+      const spec = { holderIdentity, leaseDurationSeconds: 3600 };
+      server.put(LEASES, { ...server.objects.get(LEASE), metadata: { name: NAME }, spec });
+    };
+    await expect.poll(() => lines).toContain('starting the controllers');
+    giveTo('another one');
+    await expect.poll(() => lines).toContain('the lease was lost');
     server.put(CLUSTERS, {
       kind: 'EtcdCluster',
       metadata: { name: 'main' },
       spec: { replicas: -1 },
     });
-    const ended = run(await server.start(), '--watch-namespace=db');
-    await expect.poll(() => server.requests).toContain(`POST ${EVENTS}`);
-    const lease = server.objects.get(LEASE);
-    const spec = { holderIdentity: 'another one', leaseDurationSeconds: 15 };
-    server.put(LEASES, { ...lease, metadata: { name: NAME }, spec });
-    await expect.poll(() => lines).toContain('the lease was lost');
-    expect(told()).toEqual([]);
-    fail(503);
-    expect(await ended).toBe(1);
-    expect(told()).toHaveLength(1);
+    const looks = () => server.requests.filter((each) => each === `GET ${LEASE}`).length;
+    const before = looks();
+    await expect.poll(looks).toBeGreaterThan(before + 1);
+    const status = () => server.objects.get(`${CLUSTERS}/main`)['status'];
+    expect(status()).toBeUndefined();
+    giveTo('');
+    await expect.poll(status).toBeDefined();
+    stop.abort();
+    expect(await ended).toBe(0);
     await server.stop();
   });
 });

@@ -93,7 +93,7 @@ class Bench {
         if (this.statusWriteMs > 0)
           await Promise.race([never(signal), this.#after(this.statusWriteMs)]);
         const { cluster } = world.api;
-        if (cluster === undefined || cluster !== seen) throw new Error('conflict');
+        if (cluster?.metadata !== seen.metadata) throw new Error('conflict');
         world.api.cluster = world.api.touch({ ...cluster, status });
       },
       recordEvent: (_cluster, event) => this.events.push(event.reason),

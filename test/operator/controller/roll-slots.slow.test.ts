@@ -8,10 +8,8 @@ import { findCondition } from '../../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import { ANNOTATION_CONFIG_HASH } from '../../../operator/api/labels.ts';
 import { RollSlots } from '../../../operator/controller/roll-slots.ts';
-import { dropTls, openPods, PLAIN_TEXT } from '../../operator-sim/closed.ts';
 import { execute } from '../../operator-sim/executor.ts';
 import { settle } from '../../operator-sim/history.ts';
-import { takes } from '../../operator-sim/schemes.ts';
 import { World } from '../../operator-sim/world.ts';
 
 function current(spec: Partial<EtcdClusterSpec>): World {
@@ -64,26 +62,6 @@ it.each([
   const worlds = [0, 1, 2].map(() => outdated({ storage: { medium } }));
   expect(run(new RollSlots(limit), worlds, 200)).toBe(limit);
   expect(worlds.map(oldPods)).toEqual([0, 0, 0]);
-  expect(worlds.map(reasonOf)).toEqual(['Converged', 'Converged', 'Converged']);
-});
-
-it.each([
-  ['outdated Pods', () => outdated(PLAIN_TEXT)],
-  ['a pinned image', () => current(PLAIN_TEXT)],
-])('moves the peers of clusters with %s to TLS one cluster at a time', (_, start) => {
-  const [worlds, slots] = [[start(), start(), start()], new RollSlots(1)];
-  for (const world of worlds) {
-    dropTls(world);
-    world.api.cluster.status.observedGeneration++;
-  }
-  const isMoving = (world) =>
-    [...world.api.pods.keys()].some((name) => takes(world, name, 'peer', 'https')) &&
-    openPods(world, 'peer').length > 0;
-  for (let round = 0; round < 150; round++) {
-    run(slots, worlds, 1);
-    expect(worlds.filter(isMoving).length).toBeLessThan(2);
-  }
-  expect(worlds.flatMap((world) => openPods(world, 'peer'))).toEqual([]);
   expect(worlds.map(reasonOf)).toEqual(['Converged', 'Converged', 'Converged']);
 });
 

@@ -111,7 +111,7 @@ function putObjects(): void {
     kind: 'EtcdCluster',
     metadata: { name: 'main' },
     spec: { auth: { enabled: true, rootSecretRef: { name: 'root' } } },
-    status: { conditions: [{ type: 'Authenticated', status: 'True' }] },
+    status: { clusterID: 'c1d', conditions: [{ type: 'Authenticated', status: 'True' }] },
   });
   api.put(`${OWN}/etcdusers`, {
     kind: 'EtcdUser',

@@ -233,3 +233,17 @@ it("signs with OpenSSL's RSA CA, and a member lets both kinds of certificate in"
     await client.kv.put('a', '1');
   }
 });
+
+it('reports a renewal by a CA that members do not trust yet, and delivers it once they do', async () => {
+  await begin(SOURCES.certManager);
+  await settle();
+  const next = await newAuthority('next');
+  const pair = await sign(next, { commonName: 'ada' });
+  bench.edit(request().spec.secretName, filesOf(pair, [next]));
+  expect(await bench.reconcile()).toEqual(['UserReady']);
+  const dueMs = Date.now() + 70 * DAY_MS;
+  expect(await bench.reconcile({}, dueMs)).toEqual(['IssuerChanged']);
+  await bench.setServer(authority, [authority, next]);
+  await bench.reconcile({}, dueMs);
+  expect(bench.stored()['tls.crt']).toBe(pair.certificate);
+});

@@ -13,6 +13,7 @@ const ENDPOINT = {
   endpoints: 'http://main-client.db.svc:2379',
   host: 'main-client.db.svc',
   port: '2379',
+  hostPort: 'main-client.db.svc:2379',
 };
 const FILES = [
   { name: 'client.crt', from: 'tls.crt' },
@@ -20,6 +21,7 @@ const FILES = [
   { name: 'roots.pem', from: 'ca.crt' },
 ];
 const GIVEN = { passwordSecret: { name: 'mine' } };
+const NAME_RECORDED = 'SecretUpdated';
 const UPDATED = ['SecretUpdated', 'UserReady'];
 const { signal } = new AbortController();
 
@@ -53,9 +55,9 @@ it('creates a whole Secret in one write', async () => {
 it('completes a Secret of an earlier release in one write, and keeps its password', async () => {
   await enableTls();
   bench.edit('ada-etcd', { username: 'ada', password: 'hush' }, OF_USER);
-  expect(await bench.reconcile()).toEqual(['CertificateIssued', 'UserReady']);
+  expect(await bench.reconcile()).toEqual([NAME_RECORDED, 'CertificateIssued', 'UserReady']);
   expect(Object.keys(bench.stored()).sort().join()).toBe(
-    'ca.crt,endpoints,host,password,port,tls.crt,tls.key,username',
+    'ca.crt,endpoints,host,hostPort,password,port,tls.crt,tls.key,username',
   );
   expect(bench.stored()).toMatchObject({
     password: 'hush',
@@ -83,7 +85,7 @@ it.each([
 it('does not add a user of 0.7.0 again just because it gets a Secret', async () => {
   await enableTls();
   bench.account = { ...bench.account, isLetIn: false, hasNoPassword: true };
-  expect(await bench.reconcile()).toEqual(['SecretCreated', 'UserReady']);
+  expect(await bench.reconcile()).toEqual([NAME_RECORDED, 'SecretCreated', 'UserReady']);
   expect(bench.stored()).not.toHaveProperty('password');
 });
 
@@ -218,4 +220,10 @@ it.each([
 ])('refuses the secretKeys %j', (secretKeys) => {
   const problems = validateUser(bench.userOf({ secretKeys }));
   expect(problems).toMatchObject([{ path: expect.stringMatching(/secretKeys/) }]);
+});
+
+it('a copy keeps the name hostPort', async () => {
+  const spec = { secretKeys: [{ name: 'hostPort', from: 'port' }] };
+  expect((await bench.reconcile(spec)).at(-1)).toBe('UserReady');
+  expect(bench.stored().hostPort).toBe('2379');
 });

@@ -19,7 +19,7 @@ const TO = `--to=${PREVIOUS_RELEASE}`;
 it.each([
   ['', {}, STATUS, `needs ${PREVIOUS_RELEASE}`],
   ['--to=3.7.1', {}, STATUS, `needs ${PREVIOUS_RELEASE}`],
-  ['--to=0.6.0', {}, STATUS, 'restore a backup'],
+  ['--to=0.7.0', {}, STATUS, 'restore a backup'],
   ['--to=0.1.0', {}, STATUS, 'restore a backup'],
   [TO, { replicas: 0 }, STATUS, 'hibernated'],
   [TO, {}, { operatorVersion: '0.2.0' }, "the operator's is 0.2.0"],
@@ -32,7 +32,7 @@ it.each([
 
 it.each([
   [PREVIOUS_RELEASE, 0],
-  [RELEASE, 1],
+  ['99.0.0', 1],
 ])('with a last member of %s it exits with %i', async (last, code) => {
   const members = [PREVIOUS_RELEASE, last].map((it) => ({
     image: `${DEFAULTS.repository}:v${it}`,
@@ -42,35 +42,30 @@ it.each([
   expect([result.code, rig.cluster.spec.image.tag]).toEqual([code, `v${PREVIOUS_RELEASE}`]);
 });
 
-it('names the harmless fields that are dropped', async () => {
-  rig.put(STATUS, { tls: { default: 'PlainText' } });
-  const { code, lines } = await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
-  expect([code, lines.filter((line) => line.includes('will drop'))]).toEqual([
-    0,
-    [`the operator of v${PREVIOUS_RELEASE} will drop spec.tls.default of the EtcdCluster main`],
-  ]);
-});
-
-it.each([{}, { repository: 'etcd' }])('gives a disabled port a source, with %j', async (image) => {
-  const tls = { client: { enabled: false }, peer: { secretRef: { name: 'own' } } };
-  rig.put(STATUS, { image, tls });
-  await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
-  expect(rig.cluster.spec.tls).toEqual({
-    client: { enabled: false, auto: true },
-    peer: { secretRef: { name: 'own' } },
-  });
-});
-
-it('a rollback is refused while a user takes its password from another Secret', async () => {
-  rig.put(STATUS);
+it.each([
+  [{}, { username: 'shop~2' }],
+  [{ image: { repository: 'mirror/other' } }, { username: 'shop~2' }],
+  [{}, {}],
+])('with %j, a user of %j with the name of a deleted one refuses it', async (spec, status) => {
+  rig.put(STATUS, spec);
+  const metadata = { name: 'main-client-ca', annotations: { 'etcd-ts.io/usernames': 'shop~2' } };
+  rig.api.put('/api/v1/namespaces/db/secrets', { kind: 'Secret', metadata });
   rig.api.put('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers', {
     kind: 'EtcdUser',
     metadata: { name: 'shop' },
-    spec: { clusterName: 'main', passwordSecret: { name: 'mine' } },
+    spec: { clusterName: 'main' },
+    status,
   });
   const { code, errors } = await rig.run(`roll-back main ${TO} --try-image=false`);
-  expect([code, errors]).toEqual([
-    1,
-    expect.stringContaining('passwordSecret of the EtcdUser shop'),
+  expect([code, errors]).toEqual([1, expect.stringContaining('remove the EtcdUser shop')]);
+});
+
+it('names the harmless fields that are dropped', async () => {
+  rig.put(STATUS, { service: { trafficDistribution: 'PreferClose' } });
+  rig.api.objects.delete('/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdusers/shop');
+  const { code, lines } = await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
+  expect([code, lines.filter((line) => line.includes('will drop'))]).toEqual([
+    0,
+    [expect.stringContaining('spec.service.trafficDistribution of the EtcdCluster main')],
   ]);
 });

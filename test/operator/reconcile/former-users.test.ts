@@ -8,6 +8,7 @@ import {
   LABEL_CLUSTER_UID,
   LABEL_ROLE,
 } from '../../../operator/api/labels.ts';
+import { changeUsernames } from '../../../operator/api/usernames.ts';
 import { wantedExtras } from '../../../operator/reconcile/users/extra-keys.ts';
 import { removeFormerUsers } from '../../../operator/reconcile/users/former-users.ts';
 import { planUser } from '../../../operator/reconcile/users/plan.ts';
@@ -29,6 +30,8 @@ function stepOf(spec, seen = {}) {
     cluster,
     pods: [],
     claims: [],
+    secrets: new Map(),
+    logins: new Map(),
     usernames: ['ada'],
     markedUsers: MARKED,
     ...seen,
@@ -45,6 +48,30 @@ it.each([
     { call: 'roleDelete', role: 'bob' },
     { call: 'roleDelete', role: 'etcd-ts.io/user/bob' },
   ]);
+});
+
+function withRecord(record: string, usernames, names) {
+  const authority = { kind: 'present', isOwn: true, usernames: record.split(' ') };
+  const secrets = new Map([['main-client-ca', authority]]);
+  const step = stepOf(RESTORE, { secrets, usernames, markedUsers: { kind: 'known', names } });
+  const [action] = step?.actions ?? [];
+  return action?.change?.user ?? (action && changeUsernames(authority.usernames, action).join(' '));
+}
+
+it.each([
+  ['retires a user that has not returned', 'ada* bob*', ['ada'], ['ada', 'bob'], 'ada* bob~2'],
+  ['retires one that the backup lacks', 'ada* bob*', ['ada'], ['ada'], 'ada* bob~2'],
+  ['keeps one with a suffix that was applied again', 'ada~2*', ['ada'], ['ada~2'], undefined],
+  ['removes its predecessor from an older backup', 'ada~2*', ['ada'], ['ada'], 'ada'],
+  ['learns a suffix from a backup', 'bob~2', ['ada'], ['ada~3'], 'bob~2 ada~3*'],
+])('%s', (_name, record, usernames, names, expected) => {
+  expect(withRecord(record, usernames, names)).toBe(expected);
+});
+
+it('waits for the record of usernames', () => {
+  const secrets = new Map([['main-client-ca', { kind: 'unknown', message: 'timeout' }]]);
+  const step = stepOf({ ...RESTORE, ...AUTH, tls: { client: { auto: true } } }, { secrets });
+  expect([step.actions, step.message]).toEqual([[], 'reading the Secret main-client-ca']);
 });
 
 it('leaves a new cluster alone, and one that serves but has lost its status', () => {

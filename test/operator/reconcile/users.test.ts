@@ -138,6 +138,7 @@ describe('a user', () => {
       'role a: deleted',
       'role etcd-ts.io/user/a: deleted',
       'deleted "/own/" to "/own0"',
+      'user a: any certificate with this name is void',
       'the user a is gone from the cluster',
     ]);
   });

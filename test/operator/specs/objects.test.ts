@@ -344,6 +344,7 @@ describe('the other objects', () => {
       loadBalancerClass: 'example.com/x',
       loadBalancerSourceRanges: ['10.0.0.0/8'],
       externalTrafficPolicy: 'Local',
+      trafficDistribution: 'PreferClose',
       ipFamilyPolicy: 'PreferDualStack',
       ipFamilies: ['IPv6', 'IPv4'],
     } as const;

@@ -1,18 +1,20 @@
 // The page "Connect a program" with the real CoreDNS and Patroni. Each has only the Secret of its
-// EtcdUser, on the README's cluster, and works through a replacement, a renewal and a roll.
+// EtcdUser, on the README's cluster, and works through a replacement, a renewal, a roll, a
+// deletion of the cluster and a restore.
 
-import { deepStrictEqual, doesNotMatch, match, notStrictEqual } from 'node:assert';
+import { deepStrictEqual, doesNotMatch, match, notStrictEqual, strictEqual } from 'node:assert';
 import { Resolver } from 'node:dns/promises';
 import { load } from 'js-yaml';
 import { issueCertificate } from '../../../../operator/certificates/issue.ts';
 import type { Json } from '../../../../operator/kube/decode.ts';
 import { block, inline, read } from '../../../docs/blocks.ts';
 import { until } from '../../../support/until.ts';
-import { nameOf, STEP_MS, type Workspace } from '../workspace.ts';
+import { nameOf, ours, STEP_MS, type Workspace } from '../workspace.ts';
 import { COREDNS_IMAGE, corednsImage, PATRONI_IMAGE, patroniImage } from './program-images.ts';
 import { readSecret } from './recipe.ts';
 
 const PAGE = 'docs/operator/connect.md';
+const SAMPLE = 'manifests/samples/three-members.yaml';
 const DNS_PORT = 1053;
 /** The operator renews it after half of this, and the kubelet needs up to two minutes. */
 const BRIEF_MS = 360_000;
@@ -34,11 +36,11 @@ export async function runCoreDns(space: Workspace): Promise<string> {
   await space.rig.loadImage(await corednsImage());
   await createUser(space, 'coredns');
   const [plugin] = /^etcd \{.*?^\}/ms.exec(read(PAGE));
-  const secretKeyRef = { name: 'coredns-etcd', key: 'endpoints' };
+  const [{ env }] = load(block(PAGE, 'volumeMounts').text).spec.containers;
   const container = {
     image: COREDNS_IMAGE,
     command: ['coredns', '-conf', '/config/file'],
-    env: [{ name: 'ETCD_ENDPOINTS', valueFrom: { secretKeyRef } }],
+    env,
   };
   const start = () => startPod(space, 'coredns', container, `.:${DNS_PORT} {\n${plugin}\n}\n`);
   let address = await start();
@@ -56,6 +58,8 @@ export async function runCoreDns(space: Workspace): Promise<string> {
   await resolvesNewRecord();
   await replaceLeader(space);
   await resolvesNewRecord();
+  await comeBack(space, fromVolumes, resolvesNewRecord);
+  await restore(space, resolvesNewRecord);
 
   const { 'tls.crt': first } = await readSecret(space, 'coredns-etcd');
   await space.shell(command('etcd-ts.io/renew', 'coredns'));
@@ -96,6 +100,8 @@ export async function runPatroni(space: Workspace): Promise<string> {
     await roll(space);
     await leadsAndWrites();
     doesNotMatch(await space.kubectl('logs', 'patroni'), /demot/i);
+    await comeBack(space, fromVolumes, leadsAndWrites);
+    await restore(space, leadsAndWrites);
   } catch (cause) {
     throw new Error(`${cause}\n${await space.kubectl('logs', 'patroni', '--tail=80')}`, { cause });
   }
@@ -109,7 +115,7 @@ function command(words: string, user: string): string {
 
 /** Applies the page's EtcdUser to a default cluster, and runs the command that its status gives. */
 async function createUser(space: Workspace, name: string): Promise<void> {
-  await space.kubectl('apply', '--filename', 'manifests/samples/three-members.yaml');
+  await space.kubectl('apply', '--filename', SAMPLE);
   await space.ready('main');
   await space.apply([load(block(PAGE, `name: ${name}\n`).text)]);
   const show = block(PAGE, 'jsonpath').text.replace('coredns', name);
@@ -161,6 +167,39 @@ async function replaceLeader(space: Workspace): Promise<void> {
   const isWhole = async () =>
     (await space.ready('main')).members.every(({ name }) => name !== leader);
   await until(`${leader} is replaced`, isWhole, STEP_MS);
+}
+
+/** Deletes the cluster and lets `create` bring it back. The program is not restarted. */
+async function comeBack(
+  space: Workspace,
+  create: (space: Workspace) => Promise<unknown>,
+  works: () => Promise<void>,
+): Promise<void> {
+  const authority = async () => (await readSecret(space, 'main-client-ca'))['tls.crt'];
+  const before = await authority();
+  await space.kubectl('delete', '--filename', SAMPLE, '--cascade=foreground');
+  await create(space);
+  await space.ready('main');
+  await space.condition('EtcdCluster', 'main', 'Authenticated');
+  strictEqual(await authority(), before);
+  await until('the program works again', () => works().then(() => true), STEP_MS);
+}
+
+async function restore(space: Workspace, works: () => Promise<void>): Promise<void> {
+  const s3 = await space.s3({ bucket: 'etcd-backups' });
+  await space.backUp('last', { clusterName: 'main', bucket: { s3 } });
+  await comeBack(space, fromBackup, works);
+}
+
+function fromVolumes(space: Workspace): Promise<string> {
+  return space.kubectl('apply', '--filename', SAMPLE);
+}
+
+async function fromBackup(space: Workspace): Promise<void> {
+  const bootstrap = { restore: { backupName: 'last' } };
+  await space.create(ours('EtcdCluster', 'main', { replicas: 3, bootstrap }));
+  const message = await space.reason('main', 'Progressing', 'VolumesAmbiguous');
+  await space.shell(message.slice(message.indexOf('kubectl')));
 }
 
 async function roll(space: Workspace): Promise<void> {
