@@ -12,6 +12,7 @@ import { hasCode } from '../../lib/process/files.ts';
 import { parseYaml } from '../../lib/yaml/yaml.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { Target } from './kubeconfig.ts';
+import { allowedProgram } from './kuberc.ts';
 import { ID_TOKEN_MARGIN_MS, SIGN_IN_MS } from './limits.ts';
 
 export interface Credential {
@@ -90,7 +91,9 @@ export class SignIn {
       ...Object.fromEntries(listAt(exec, 'env').map(({ name, value }) => [name, `${value ?? ''}`])),
       KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }),
     };
-    const words = [command, ...(Array.isArray(args) ? args.map(String) : [])];
+    // The preferences are kubectl's, so they bind the plugin and not the operator.
+    const program = isAttended ? allowedProgram(command) : command;
+    const words = [program, ...(Array.isArray(args) ? args.map(String) : [])];
     const output = await this.#run(words, { env, interactive, hint: textAt(exec, 'installHint') });
     return credentialIn(output, command, apiVersion);
   }
