@@ -3,8 +3,9 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
+import { childrenOf, type Element } from './der.ts';
 import { CHAIN_LENGTH_MAX } from './limits.ts';
-import { fingerprintOf, readBundle } from './pem-bundle.ts';
+import { derOf, fingerprintOf, readBundle, splitBundle } from './pem-bundle.ts';
 
 export type Role = 'server' | 'client';
 
@@ -28,6 +29,9 @@ const PSS_PARAMETERS = ['1', '2', '3'].map(
 const BASIC_CONSTRAINTS = '0603551d13';
 const SIGNS_CERTIFICATES = /0603551d0f(?:0101..)?040.030.0..[4-7c-f]/;
 const NETSCAPE_CA = /06096086480186f8420101(?:0101..)?040403020..[^08]/;
+/** In DER: the name constraints, and the tags of their value, their exclusions and a host name. */
+const NAME_CONSTRAINTS = '0603551d1e';
+const PATH_TO_EXCLUDED_HOSTS = [0x04, 0x30, 0xa1, 0x30, 0x82];
 
 /** The leaf and its issuers. */
 export function chainOf(leaf: DetailedPeerCertificate): readonly DetailedPeerCertificate[] {
@@ -69,9 +73,41 @@ export function chainProblem(
     const trusted = readBundle(Buffer.from(ca).toString()).map(fingerprintOf);
     const end = chain.findIndex((each) => trusted.includes(fingerprintOf(each)));
     if (end < 0 || depth < end) return problem ?? signature;
-    return depth === end ? problem : undefined;
+    if (depth === end && problem !== undefined) return problem;
+    break;
+  }
+  return wildcardProblem(chain, ca);
+}
+
+/** OpenSSL takes the `*` of a name for a label of its own, which no exclusion matches. */
+function wildcardProblem(
+  chain: readonly PeerCertificate[],
+  ca: string | Uint8Array,
+): string | undefined {
+  const names = alternativeNames(chain[0]?.subjectaltname, 'DNS').map((name) => name.toLowerCase());
+  if (!names.some((name) => name.startsWith('*.'))) return undefined;
+  const isCovered = (host: string): boolean => names.includes(host.replace(/^[^.]+\./, '*.'));
+  // A sender may show a reissue of the trusted CA that lacks its constraints.
+  const trusted = splitBundle(Buffer.from(ca).toString()).map(derOf);
+  for (const der of [...chain.slice(1).map(({ raw }) => raw), ...trusted]) {
+    const host = excludedHosts(der).find(isCovered);
+    if (host === undefined) continue;
+    const { publicKey } = new X509Certificate(der);
+    if (chain.some(({ raw }) => new X509Certificate(raw).verify(publicKey)))
+      return `a wildcard of the certificate covers ${host}, which its CA excludes`;
   }
   return undefined;
+}
+
+function excludedHosts(der: Buffer): readonly string[] {
+  const start = der.indexOf(NAME_CONSTRAINTS, HEAD_BYTES, 'hex');
+  // The elements after the extension are searched too, but none of them has the first tag.
+  let found: readonly Element[] = start < 0 ? [] : [{ tag: 0, start, end: der.length }];
+  for (const wanted of PATH_TO_EXCLUDED_HOSTS)
+    found = found.flatMap((outer) =>
+      [...childrenOf(der, outer)].filter(({ tag }) => tag === wanted),
+    );
+  return found.map(({ start, end }) => der.toString('latin1', start, end).toLowerCase());
 }
 
 function ownProblem(certificate: PeerCertificate, role: Role): string | undefined {

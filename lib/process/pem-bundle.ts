@@ -9,6 +9,11 @@ export function splitBundle(pem: string): readonly string[] {
   return pem.match(CERTIFICATE) ?? [];
 }
 
+/** The content of one PEM block. */
+export function derOf(block: string): Buffer {
+  return Buffer.from(block.split('-----')[2] ?? '', 'base64');
+}
+
 /** Parses the first `countMax` certificates, and skips the damaged ones. */
 export function readBundle(pem: string, countMax: number = Infinity): readonly X509Certificate[] {
   return splitBundle(pem)

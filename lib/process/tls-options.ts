@@ -16,7 +16,7 @@ import {
   hostProblem,
   isCaOnlyForOpenSsl,
 } from './certificate-checks.ts';
-import { readBundle, splitBundle } from './pem-bundle.ts';
+import { derOf, readBundle, splitBundle } from './pem-bundle.ts';
 import { defaultAuthorities, systemContext } from './system-cas.ts';
 
 type Pem = string | Uint8Array;
@@ -46,10 +46,6 @@ export function trusting(ca: Pem): SecureContextOptions & { readonly ca: Buffer 
     .map(withAnyPurpose);
   // Node takes an empty string, unlike an empty buffer, for "the default CAs".
   return { ca: Buffer.from(blocks.join('\n')), allowPartialTrustChain: true };
-}
-
-function derOf(block: string): Buffer {
-  return Buffer.from(block.split('-----')[2] ?? '', 'base64');
 }
 
 /** OpenSSL ignores anyExtendedKeyUsage, unless a mark of trust replaces the check of purposes. */

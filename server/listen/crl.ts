@@ -4,7 +4,9 @@
 
 import type { PeerCertificate } from 'node:tls';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { type Element, maybeElementAt } from '../../lib/process/der.ts';
 import { type PemBlock, pemBlocks } from '../../lib/process/pem-blocks.ts';
+import { derOf } from '../../lib/process/pem-bundle.ts';
 import { ListenError } from './listen-error.ts';
 
 const TAG_INTEGER = 0x02;
@@ -12,13 +14,6 @@ const TAG_UTC_TIME = 0x17;
 const TAG_GENERALIZED_TIME = 0x18;
 const TAG_SEQUENCE = 0x30;
 const SPACE = 0x20;
-
-interface Element {
-  readonly tag: number;
-  /** First byte of the content, and the one after its last. */
-  readonly start: number;
-  readonly end: number;
-}
 
 /** The serials of all lists of a file, by the name of their issuer in DER. */
 export type RevokedSerials = ReadonlyMap<string, ReadonlySet<string>>;
@@ -124,20 +119,9 @@ function isTime(tag: number): boolean {
 }
 
 function elementAt(der: Uint8Array, at: number, end: number): Element {
-  const tag = der[at];
-  const first = der[at + 1];
-  if (tag === undefined || first === undefined || at + 2 > end) throw malformed();
-  let start = at + 2;
-  let length = first;
-  if (first >= 0x80) {
-    const octets = first & 0x7f;
-    if (octets === 0 || octets > 4) throw malformed();
-    length = 0;
-    for (let i = 0; i < octets; i++) length = length * 256 + (der[start + i] ?? 0);
-    start += octets;
-  }
-  if (start + length > end) throw malformed();
-  return { tag, start, end: start + length };
+  const element = maybeElementAt(der, at, end);
+  if (element === undefined) throw malformed();
+  return element;
 }
 
 /** The file may also be the CA file, and so have certificates. */
@@ -150,7 +134,7 @@ function dersOf(file: Buffer): readonly Buffer[] {
     ({ label }) => !/^X509 CRL$|(?:CERTIFICATE|KEY|PARAMETERS)$/.test(label),
   );
   if (other !== undefined) throw malformed(`a block is ${other.label}, not X509 CRL`);
-  return lists.map(({ text }) => Buffer.from(text.split('-----')[2] ?? '', 'base64'));
+  return lists.map(({ text }) => derOf(text));
 }
 
 function blocksOf(file: Buffer): readonly PemBlock[] {

@@ -43,6 +43,7 @@ export interface Shape {
   readonly pathLength?: number;
   readonly names?: readonly string[] | undefined;
   readonly permitted?: readonly string[];
+  readonly excluded?: readonly string[];
   readonly purposes?: readonly (keyof typeof PURPOSES)[] | undefined;
   readonly usages?: readonly X509.KeyUsageType[] | undefined;
   /** More extensions, each with its identifier, its value in hex, and whether it is critical. */
@@ -132,7 +133,7 @@ function make(shape: Shape, signer: Made | undefined): Made {
 }
 
 function extensionsOf(shape: Shape, own: KeyObject, signers: KeyObject): X509.Extensions {
-  const { isCa, pathLength, names, permitted, purposes, usages, more = [] } = shape;
+  const { isCa, pathLength, names, permitted, excluded, purposes, usages, more = [] } = shape;
   const all = new X509.Extensions();
   const add = (extnID: string, value: Buffer, critical = false): void =>
     void all.push(new X509.Extension({ extnID, critical, extnValue: new OctetString(value) }));
@@ -142,10 +143,16 @@ function extensionsOf(shape: Shape, own: KeyObject, signers: KeyObject): X509.Ex
   }
   if (names)
     add(X509.id_ce_subjectAltName, encode(new X509.SubjectAlternativeName(names.map(hostOf))));
-  if (permitted) {
-    const trees = permitted.map((each) => new X509.GeneralSubtree({ base: hostOf(each) }));
-    const permittedSubtrees = new X509.GeneralSubtrees(trees);
-    add(X509.id_ce_nameConstraints, encode(new X509.NameConstraints({ permittedSubtrees })), true);
+  if (permitted || excluded) {
+    const treesOf = (hosts: readonly string[]): X509.GeneralSubtrees =>
+      new X509.GeneralSubtrees(
+        hosts.map((each) => new X509.GeneralSubtree({ base: hostOf(each) })),
+      );
+    const constraints = new X509.NameConstraints({
+      ...(permitted && { permittedSubtrees: treesOf(permitted) }),
+      ...(excluded && { excludedSubtrees: treesOf(excluded) }),
+    });
+    add(X509.id_ce_nameConstraints, encode(constraints), true);
   }
   if (purposes) {
     const identifiers = purposes.map((each) => PURPOSES[each]);

@@ -4,7 +4,7 @@ import { duplexPair } from 'node:stream';
 import { connect, type DetailedPeerCertificate, type SecureContextOptions } from 'node:tls';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { chainProblem, type Role } from '../../../lib/process/certificate-checks.ts';
-import { splitBundle } from '../../../lib/process/pem-bundle.ts';
+import { readBundle, splitBundle } from '../../../lib/process/pem-bundle.ts';
 import { createTrustingServer, trusting } from '../../../lib/process/tls-options.ts';
 
 export interface Trial {
@@ -14,6 +14,12 @@ export interface Trial {
 }
 
 const UNKNOWN_ISSUER = /^(UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|DEPTH_ZERO_SELF|SELF_SIGNED)/;
+const MISSED_ISSUER = /^(UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED|CERT_SIGNATURE_FAILURE)/;
+
+const RENEWED_CA =
+  'its CA is in the CA file, but OpenSSL does not find it: the CA was renewed with another key ' +
+  'identifier or serial number, or another CA has the same name. Certificates of clients and peers ' +
+  'may be refused too; keeping the old CA in the file also helps after a renewal';
 
 const ADVICE: Readonly<Record<string, string>> = {
   INVALID_PURPOSE:
@@ -34,9 +40,18 @@ export async function refusalOf(trial: Trial, role: Role): Promise<string | unde
       messageOf(error.reason ?? error),
     );
     if (verdict === undefined) break;
+    if (MISSED_ISSUER.test(verdict) && isSignedByTrusted(trial)) return RENEWED_CA;
     if (!UNKNOWN_ISSUER.test(verdict)) return ADVICE[verdict] ?? verdict;
   }
   return undefined;
+}
+
+/** Go finds an issuer by its name and key. OpenSSL also compares identifiers, and tries only one. */
+function isSignedByTrusted({ cert, ca }: Trial): boolean {
+  const trusted = readBundle(String(ca ?? '')).filter((each) => each.ca);
+  return readBundle(cert.toString()).some((own) =>
+    trusted.some(({ subject, publicKey }) => subject === own.issuer && own.verify(publicKey)),
+  );
 }
 
 function judge(

@@ -66,6 +66,15 @@ function reissued(arrange: (old: Made, fixed: Made, leaf: Made) => Layout): Layo
   return arrange(old, makeCa(undefined, { reissues: old, serial: '01' }), makeLeaf(old));
 }
 
+/** A leaf of a root, and a CA file that `arrange` makes from that root. */
+function renewed(leaf: Shape, arrange: (old: Made) => readonly Made[]): Layout {
+  const old = makeCa(undefined, { serial: '07' });
+  return { trusted: arrange(old), chain: [makeLeaf(old, leaf)] };
+}
+
+const NO_KEY_IDS: Shape = { hasKeyIds: false };
+const OTHER_KEY_ID: Shape = { ...NO_KEY_IDS, more: [['2.5.29.14', '04025a5a']] };
+const NAMES_SERIAL: Shape = { ...NO_KEY_IDS, more: [['2.5.29.35', '3003820107']] };
 const EXPIRED: Shape = { days: [-9, -2] };
 const NO_CONSTRAINTS: Shape = { isCa: undefined };
 const UNKNOWN_CRITICAL: Shape = { more: [['1.3.6.1.4.1.32473.1', '0500', true]] };
@@ -139,6 +148,10 @@ export const CERTIFICATES: readonly Row[] = [
   ['a reissued root, with the old one sent', reissued((old, fixed, leaf) => ({ trusted: [fixed], chain: [leaf, old] })), 'both'],
   ['a reissued root after the old one', reissued((old, fixed, leaf) => ({ trusted: [old, fixed], chain: [leaf] })), 'both', 'both', /no basic constraints/],
   ['a reissued root that is only sent', reissued((old, fixed, leaf) => ({ trusted: [old], chain: [leaf, fixed] })), 'none'],
+  ['a root renewed with another key identifier', renewed({}, (old) => [makeCa(undefined, { reissues: old, ...OTHER_KEY_ID })]), 'both', 'none', /was renewed/],
+  ['a leaf that names the old serial of its root', renewed(NAMES_SERIAL, (old) => [makeCa(undefined, { reissues: old })]), 'both', 'none', /was renewed/],
+  ['the same, with the old root trusted too', renewed(NAMES_SERIAL, (old) => [makeCa(undefined, { reissues: old }), old]), 'both'],
+  ['a root after another of its name', renewed(NO_KEY_IDS, (old) => [makeCa(undefined, { name: old.name }), old]), 'both', 'none', /same name/],
   ['a sent CA without basic constraints', sending(NO_CONSTRAINTS), 'none'],
   ['a root of version 1', direct({ hasKeyIds: false }, { isVersion1: true }), 'both'],
   ['a path that is too long', sending({}, { pathLength: 0 }), 'none'],
