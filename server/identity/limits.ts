@@ -6,8 +6,11 @@ export const SIMPLE_TOKEN_LETTERS = 16;
 /** etcd: simple_token.go simpleTokenTTLDefault, for a --auth-token-ttl of 0. */
 export const TOKEN_TTL_SECONDS_DEFAULT = 300;
 
-/** Simple tokens of all users, about 70 MB: 700 logins a second at the default TTL. */
+/** Simple tokens of all users: 700 logins a second at the default TTL. */
 export const SIMPLE_TOKENS_MAX = 200_000;
+
+/** With its journal a token takes up to 850 bytes, so all take a tenth of the memory limit. */
+export const MEMORY_BYTES_PER_TOKEN = 8192;
 
 /** 144 bits, more than a token has. */
 export const TOKEN_HASH_BYTES = 18;

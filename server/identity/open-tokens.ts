@@ -17,6 +17,8 @@ export interface TokenConfig {
   readonly options: Readonly<Record<string, string>>;
   /** --auth-token-ttl */
   readonly ttlSeconds: number;
+  /** The member's memory limit. */
+  readonly memoryBytes?: number;
 }
 
 export interface TokenDeps {
@@ -29,7 +31,7 @@ export interface TokenDeps {
 export function openTokens(config: TokenConfig, { clock, scheduler, logger }: TokenDeps): Tokens {
   switch (config.kind) {
     case 'simple': {
-      const tokens = new SimpleTokens(config.ttlSeconds, clock);
+      const tokens = new SimpleTokens(config.ttlSeconds, clock, config.memoryBytes);
       scheduler.every(TOKEN_SWEEP_MS, () => tokens.sweep());
       return tokens;
     }

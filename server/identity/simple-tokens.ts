@@ -5,8 +5,10 @@
 import { createHash, randomInt } from 'node:crypto';
 import { must } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
+import { MEMORY_LIMIT_BYTES_MIN } from '../../lib/base/memory-budget.ts';
 import type { Identity, Login } from '../auth/types.ts';
 import {
+  MEMORY_BYTES_PER_TOKEN,
   SIMPLE_TOKEN_LETTERS,
   SIMPLE_TOKENS_MAX,
   TOKEN_HASH_BYTES,
@@ -42,6 +44,7 @@ export class SimpleTokens implements Tokens {
   /** Called when a snapshot has skipped logins. */
   onGap: () => void = () => undefined;
   readonly #clock: Clock;
+  readonly #countMax: number;
   /** By hash. */
   readonly #holders: Map<string, Holder> = new Map();
   /** By token, so that only the first call with a token pays for its hash. */
@@ -59,7 +62,9 @@ export class SimpleTokens implements Tokens {
   readonly #local: Set<Holder> = new Set();
   #isEnabled = false;
 
-  constructor(ttlSeconds: number, clock: Clock) {
+  constructor(ttlSeconds: number, clock: Clock, memoryBytes: number = Number.POSITIVE_INFINITY) {
+    const fitting = Math.max(memoryBytes, MEMORY_LIMIT_BYTES_MIN) / MEMORY_BYTES_PER_TOKEN;
+    this.#countMax = Math.min(SIMPLE_TOKENS_MAX, Math.floor(fitting));
     this.#clock = clock;
     this.ttlMs = (ttlSeconds > 0 ? ttlSeconds : TOKEN_TTL_SECONDS_DEFAULT) * 1000;
     this.lagMs = Math.min(USE_LAG_MS_MAX, USE_LAG_TTL_FRACTION * this.ttlMs);
@@ -132,7 +137,7 @@ export class SimpleTokens implements Tokens {
     this.#local.add(holder);
     if (this.#undated === undefined) this.#noteUnsaved(holder);
     else this.#undated.set(holder, index + 1);
-    if (this.#holders.size > SIMPLE_TOKENS_MAX) this.#evict();
+    if (this.#holders.size > this.#countMax) this.#evict();
     return token;
   }
 
@@ -210,7 +215,7 @@ export class SimpleTokens implements Tokens {
     for (const { hash, name, idleMs, isLocal } of records) {
       const usedMs = madeMs - idleMs;
       const known = this.#holders.get(hash);
-      if (known === undefined && this.#holders.size >= SIMPLE_TOKENS_MAX) continue;
+      if (known === undefined && this.#holders.size >= this.#countMax) continue;
       const holder = known ?? this.#add(hash, name, usedMs);
       if (isLocal && known === undefined) this.#local.add(holder);
       const isDated = !isLocal && this.#confirm(holder);

@@ -18,6 +18,7 @@ import type { TokenWait } from '../../rpc/await-tokens.ts';
 import { PASSWORD_THREADS_MAX } from './limits.ts';
 import type { MemberHost } from './member-host.ts';
 import type { Parts } from './member-parts.ts';
+import { findMemoryBudget } from './memory-limit.ts';
 
 /** Called before storage is opened, so that invalid options fail early. Throws StartError. */
 export function openMemberTokens(config: ServerConfig, host: MemberHost, logger: Logger): Tokens {
@@ -25,7 +26,8 @@ export function openMemberTokens(config: ServerConfig, host: MemberHost, logger:
   const time = { clock: host.expiryClock, scheduler: host.scheduler };
   try {
     const ttlSeconds = config.authTokenTtlSeconds;
-    return openTokens({ kind, options, ttlSeconds }, { ...time, logger });
+    const memoryBytes = findMemoryBudget(config).limitBytes;
+    return openTokens({ kind, options, ttlSeconds, memoryBytes }, { ...time, logger });
   } catch (error) {
     if (!(error instanceof Error) || error.name !== 'TokenOptionsError') throw error;
     throw new StartError(error.message, { cause: error });

@@ -15,8 +15,8 @@ async function pass(time: SteppedTime, spanMs: number, stepMs = 100): Promise<vo
   }
 }
 
-function open(time: SteppedTime, ttlSeconds = 10, revision = 3) {
-  const tokens = new SimpleTokens(ttlSeconds, time);
+function open(time: SteppedTime, ttlSeconds = 10, revision = 3, memoryBytes?: number) {
+  const tokens = new SimpleTokens(ttlSeconds, time, memoryBytes);
   tokens.enable();
   const rules = { isEnabled: true, revision };
   const apply = (simpleToken: string, index = 7) =>
@@ -230,6 +230,16 @@ describe('sharing', () => {
     await pass(time, 2000);
     expect([a.tokens.isCatchingUp, a.knows(token)]).toEqual([false, true]);
   });
+});
+
+it('keeps no more tokens than fit the memory limit, from logins or from a table', () => {
+  const time = new SteppedTime();
+  const [large, small] = [open(time), open(time, 10, 3, 256 * 2 ** 20)];
+  for (let index = 0; index < 40_000; index++) large.login('t', index);
+  small.tokens.merge(large.tokens.records(), 0);
+  const newest = small.login('u', 40_000);
+  expect([large.tokens.count, small.tokens.count]).toEqual([40_000, 32_768]);
+  expect(small.knows(newest)).toBe(true);
 });
 
 describe('an open stream', () => {
