@@ -263,7 +263,7 @@ export class Caller {
     const dialTimeoutMs = this.#timeouts.dialTimeoutMs;
     const { signal } = options;
     const repeatable = method.repeatable || options.idempotent === true;
-    const search = new LeaderSearch(this.pool, options);
+    const search = new LeaderSearch(this.pool, options, deadlineMs);
     let tokenRenewed = false;
     for (let count = 1; ; count++) {
       const context = await this.#context(deadlineMs, options, search.requireLeader);

@@ -188,7 +188,7 @@ export class KeepAliveStream {
   /** One renewal on a stream of its own, retried as a read is. */
   async once(id: bigint, options: CallOptions): Promise<LeaseKeepAliveResponse> {
     const deadlineMs = this.#caller.deadlineMs(options);
-    const search = new LeaderSearch(this.#caller.pool, options);
+    const search = new LeaderSearch(this.#caller.pool, options, deadlineMs);
     for (;;) {
       const timeoutMs = deadlineMs - Date.now();
       const stream = await this.#caller.bidiStream(KEEP_ALIVE, {

@@ -277,7 +277,7 @@ export class Kv {
     options: GetOptions & CallOptions = {},
   ): AsyncGenerator<RangeResponse, void, undefined> {
     const request = rangeRequest(key, options);
-    const search = new LeaderSearch(this.#caller.pool, options);
+    const search = new LeaderSearch(this.#caller.pool, options, this.#caller.deadlineMs(options));
     for await (const part of this.#caller.responses(
       this.#methods.stream,
       request,

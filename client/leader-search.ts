@@ -20,13 +20,10 @@ export class LeaderSearch {
   readonly #searchMs: number;
   #untilMs: number | undefined;
 
-  constructor(pool: ConnectionPool, options: CallOptions) {
+  constructor(pool: ConnectionPool, options: CallOptions, deadlineMs: number) {
     this.#pool = pool;
     // Leaves time for a serializable read, which a member without a leader still serves.
-    this.#searchMs = Math.min(
-      LEADER_SEARCH_MS,
-      (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 3,
-    );
+    this.#searchMs = Math.min(LEADER_SEARCH_MS, (deadlineMs - Date.now()) / 3);
     this.#isRequired = options.requireLeader === true;
     this.requireLeader = this.#isRequired || pool.connections.length > 1;
   }

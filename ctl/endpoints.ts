@@ -6,7 +6,7 @@ import type { Invocation } from '../lib/command-line/command.ts';
 import { Exit } from '../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../lib/command-line/flag-set.ts';
 import { clientCall } from './failure.ts';
-import { type ClientSettings, endpointsOf, openClient, timeoutOf } from './global-flags.ts';
+import { type ClientSettings, endpointsOf, openClient } from './global-flags.ts';
 
 export const CLUSTER_FLAG: FlagSpec = {
   name: 'cluster',
@@ -24,17 +24,13 @@ export async function endpointsToAsk(
   const { flags } = invocation;
   // etcd: an empty entry fails here, so that an unset variable leaves no member unchecked.
   if (!flags.bool('cluster')) return flags.list('endpoints').map((entry) => entry.trim());
-  const client = await openClient(settings, await endpointsOf(invocation));
-  try {
-    const { members } = await clientCall(
-      Exit.error,
-      () => client.cluster.memberList({ ...timeoutOf(invocation), linearizable }),
-      (text) => `failed to fetch endpoints from etcd cluster member list: ${text}`,
-    );
-    return members.flatMap((member) => member.clientUrls);
-  } finally {
-    client.close();
-  }
+  await using client = await openClient(settings, await endpointsOf(invocation));
+  const { members } = await clientCall(
+    Exit.error,
+    () => client.cluster.memberList({ linearizable }),
+    (text) => `failed to fetch endpoints from etcd cluster member list: ${text}`,
+  );
+  return members.flatMap((member) => member.clientUrls);
 }
 
 /** Runs `use` with a client of that endpoint alone. */
@@ -43,12 +39,8 @@ export async function atEndpoint<Result>(
   endpoint: string,
   use: (client: EtcdClient) => Promise<Result>,
 ): Promise<Result> {
-  const client = await openClient(settings, [endpoint]);
-  try {
-    return await use(client);
-  } finally {
-    client.close();
-  }
+  await using client = await openClient(settings, [endpoint]);
+  return await use(client);
 }
 
 /** The time since `startMs`, a performance.now() value, as a Go duration. */

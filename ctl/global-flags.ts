@@ -3,6 +3,7 @@
 
 import type { EtcdClient } from '../client/client.ts';
 import type { DialFailure } from '../client/dial-failure.ts';
+import { SEND_BYTES_MAX } from '../client/limits.ts';
 import { readTlsFiles, type TlsOptions } from '../client/tls.ts';
 import type { Credentials } from '../client/token.ts';
 import { variableOf } from '../lib/base/flag-variable.ts';
@@ -65,7 +66,7 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
 export interface Session {
   readonly client: EtcdClient;
   readonly display: Display;
-  /** The timeout for short commands. */
+  /** --command-timeout, for the calls that do not have it by default. */
   readonly timeout: { readonly timeoutMs: number };
 }
 
@@ -73,20 +74,28 @@ export interface Session {
 export interface ClientSettings {
   readonly tls: TlsOptions | undefined;
   readonly credentials: Credentials | undefined;
+  /** The deadline of every call that is no stream, and has none of its own. */
+  readonly requestTimeoutMs: number;
   /** After this long, a command logs that it is waiting for a connection. */
   readonly silentMs: number;
   readonly keepAliveTimeMs: number;
   readonly keepAliveTimeoutMs: number;
-  readonly sendBytesMax: number | undefined;
+  readonly sendBytesMax: number;
   readonly receiveBytesMax: number | undefined;
 }
+
+/** For commands that are meant to outlast an outage, such as `lock` and `watch`. */
+export const PATIENT: Partial<ClientSettings> = { requestTimeoutMs: Number.POSITIVE_INFINITY };
 
 /** Variables that are read elsewhere: by `watch`, and by the program at its start. */
 const OWN_VARIABLES = ['ETCDCTL_API', 'ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'];
 
-/** Sets flags from the environment. Throws SilentExit on a conflict with the command line. */
-export function applyEnvironment(invocation: Invocation): void {
-  const { flags, inherited } = invocation;
+const withEnvironment = new WeakSet<FlagSet>();
+
+/** Sets flags from the environment, once. Throws SilentExit on a conflict with the command line. */
+export function applyEnvironment({ flags, inherited }: Invocation): void {
+  if (withEnvironment.has(flags)) return;
+  withEnvironment.add(flags);
   setFromEnvironment(flags, {
     prefix: 'ETCDCTL',
     names: inherited,
@@ -106,12 +115,15 @@ export function applyEnvironment(invocation: Invocation): void {
 }
 
 /** Creates a client from the flags and environment. */
-export async function openSession(invocation: Invocation): Promise<Session> {
+export async function openSession(
+  invocation: Invocation,
+  overrides: Partial<ClientSettings> = {},
+): Promise<Session> {
   applyEnvironment(invocation);
   const endpoints = await endpointsOf(invocation);
   const settings = await clientSettings(invocation);
   const display = new Display(invocation.flags);
-  const client = await openClient(settings, endpoints);
+  const client = await openClient({ ...settings, ...overrides }, endpoints);
   // etcd: the client asks for its token before anything else, and a failure of that has its own
   // exit code.
   const timeoutMs = invocation.flags.durationMs('dial-timeout');
@@ -125,17 +137,32 @@ export async function openSession(invocation: Invocation): Promise<Session> {
 export async function withSession(
   invocation: Invocation,
   use: (session: Session) => Promise<void>,
+  overrides: Partial<ClientSettings> = {},
 ): Promise<void> {
-  const session = await openSession(invocation);
-  try {
-    await clientCall(Exit.error, () => use(session));
-  } finally {
-    session.client.close();
-  }
+  const session = await openSession(invocation, overrides);
+  await clientCall(Exit.error, () => use(session)).finally(() => session.client.close());
+}
+
+export function withPatientSession(
+  invocation: Invocation,
+  use: (session: Session) => Promise<void>,
+): Promise<void> {
+  return withSession(invocation, use, PATIENT);
 }
 
 export function timeoutOf({ flags }: Invocation): { readonly timeoutMs: number } {
   return { timeoutMs: flags.durationMs('command-timeout') };
+}
+
+/** For work that takes longer than the default of --command-timeout allows. */
+export function givenTimeout(invocation: Invocation): { readonly timeoutMs?: number } {
+  return invocation.flags.changed('command-timeout') ? timeoutOf(invocation) : {};
+}
+
+export function requestBytesMax(invocation: Invocation): number {
+  applyEnvironment(invocation);
+  const given = invocation.flags.int('max-request-bytes');
+  return given > 0 ? given : SEND_BYTES_MAX;
 }
 
 /** The entries of --endpoints. Empty ones are dropped: trailing commas, or unset variables. */
@@ -160,16 +187,17 @@ export async function endpointsOf({ flags }: Invocation): Promise<readonly strin
 }
 
 export async function clientSettings(invocation: Invocation): Promise<ClientSettings> {
+  applyEnvironment(invocation);
   const { flags } = invocation;
-  const sendBytesMax = flags.int('max-request-bytes');
   const receiveBytesMax = flags.int('max-recv-bytes');
   return {
     tls: tlsOf(invocation),
     credentials: await credentialsOf(invocation),
+    requestTimeoutMs: flags.durationMs('command-timeout'),
     silentMs: flags.durationMs('command-timeout') + 1_000,
     keepAliveTimeMs: Math.max(flags.durationMs('keepalive-time'), KEEP_ALIVE_TIME_MIN_MS),
     keepAliveTimeoutMs: flags.durationMs('keepalive-timeout'),
-    sendBytesMax: sendBytesMax > 0 ? sendBytesMax : undefined,
+    sendBytesMax: requestBytesMax(invocation),
     receiveBytesMax: receiveBytesMax > 0 ? receiveBytesMax : undefined,
   };
 }
@@ -186,13 +214,13 @@ export async function openClient(
     return new client.EtcdClient({
       endpoints,
       dialTimeoutMs: Number.POSITIVE_INFINITY,
-      requestTimeoutMs: Number.POSITIVE_INFINITY,
+      requestTimeoutMs: settings.requestTimeoutMs,
       keepAliveTimeMs: settings.keepAliveTimeMs,
       keepAliveTimeoutMs: settings.keepAliveTimeoutMs,
       onDialFailure: tellOfWaiting(settings.silentMs),
       ...(tls === undefined ? {} : { tls }),
       ...(credentials === undefined ? {} : { credentials }),
-      ...(sendBytesMax === undefined ? {} : { sendBytesMax }),
+      sendBytesMax,
       ...(receiveBytesMax === undefined ? {} : { receiveBytesMax }),
     });
   } catch (error) {

@@ -91,7 +91,7 @@ export async function restoreBackup(order: RestoreOrder): Promise<string> {
 /** The member ID follows from the peer URL and the cluster's token. */
 function requestOf({ plan, name, bucketUrl, sha256, revisionBump }: RestoreOrder): string {
   const source = `${name} in ${bucketUrl}${sha256 === '' ? '' : `, SHA-256 ${sha256}`}`;
-  // The operator of release 0.7.0 asks for this number, and a restore may span its upgrade.
+  // Volumes of release 0.8.0 have this number for `auto`, and a restore may span an upgrade.
   const bump = revisionBump === 'auto' ? RESTORE_BUMP : revisionBump;
   return `member ${plan.memberId.toString(16)} from ${source}, revision +${bump}`;
 }

@@ -19,8 +19,8 @@ export const alarmCommand: Command = {
 
 async function list(invocation: Invocation): Promise<void> {
   if (invocation.args.length > 0) throw badArgs('alarm list command accepts no arguments');
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    display.show(alarmPrinter, await client.maintenance.alarms(timeout));
+  await withSession(invocation, async ({ client, display }) => {
+    display.show(alarmPrinter, await client.maintenance.alarms());
   });
 }
 
@@ -32,12 +32,12 @@ async function disarm(invocation: Invocation): Promise<void> {
 }
 
 /** Clears one alarm after another. etcd: clientv3 Maintenance.AlarmDisarm with an empty member. */
-async function disarmAll({ client, timeout }: Session): Promise<AlarmResponse> {
-  const { alarms } = await client.maintenance.alarms(timeout);
+async function disarmAll({ client }: Session): Promise<AlarmResponse> {
+  const { alarms } = await client.maintenance.alarms();
   const cleared: AlarmMember[] = [];
   for (const alarm of alarms) {
     if (alarm.alarm === AlarmType.none) continue;
-    const response = await client.maintenance.deactivateAlarm(alarm, timeout);
+    const response = await client.maintenance.deactivateAlarm(alarm);
     cleared.push(...response.alarms);
   }
   return { header: undefined, alarms: cleared };

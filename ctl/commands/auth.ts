@@ -28,30 +28,30 @@ async function enable(invocation: Invocation): Promise<void> {
 }
 
 /** Gives the user root its role when that is all that is missing. */
-async function enableWithRoot({ client, timeout }: Session): Promise<void> {
+async function enableWithRoot({ client }: Session): Promise<void> {
   try {
-    await client.auth.enable(timeout);
+    await client.auth.enable();
     return;
   } catch (error) {
     if (!isEtcdError(error) || error.code !== 'rootRoleNotExist') throw error;
   }
-  await client.auth.roleAdd('root', timeout);
-  await client.auth.userGrantRole('root', 'root', timeout);
-  await client.auth.enable(timeout);
+  await client.auth.roleAdd('root');
+  await client.auth.userGrantRole('root', 'root');
+  await client.auth.enable();
 }
 
 async function disable(invocation: Invocation): Promise<void> {
   checkArgs(invocation, 'disable');
-  await withSession(invocation, async ({ client, timeout }) => {
-    await client.auth.disable(timeout);
+  await withSession(invocation, async ({ client }) => {
+    await client.auth.disable();
     writeOut('Authentication Disabled\n');
   });
 }
 
 async function status(invocation: Invocation): Promise<void> {
   checkArgs(invocation, 'status');
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    display.show(authStatusPrinter, await client.auth.status(timeout));
+  await withSession(invocation, async ({ client, display }) => {
+    display.show(authStatusPrinter, await client.auth.status());
   });
 }
 

@@ -10,11 +10,11 @@ import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
 import {
-  applyEnvironment,
   type ClientSettings,
   clientSettings,
   endpointsOf,
   openClient,
+  PATIENT,
 } from '../global-flags.ts';
 import { untilInterrupted } from '../interrupt.ts';
 import {
@@ -209,34 +209,31 @@ async function withCheck(
   if (size === undefined) {
     throw new ExitError(Exit.badFeature, `unknown load option ${flags.text('load')}`);
   }
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   const endpoints = await endpointsOf(invocation);
   const prefix = flags.text('prefix');
+  await using opened = new AsyncDisposableStack();
   const clients: EtcdClient[] = [];
-  try {
-    for (let i = 0; i < CLIENTS[size]; i++) clients.push(await openClient(settings, endpoints));
-    const [first] = clients;
-    const [endpoint] = endpoints;
-    if (first === undefined || endpoint === undefined) return;
-    await refuseKeys(first, prefix);
-    const tell = await untilInterrupted(async (signal) => {
-      try {
-        return await check({ size, clients, prefix, signal, settings, endpoint });
-      } finally {
-        await cleanUp(first, prefix, flags.bool('auto-compact'));
-      }
-    });
-    if (flags.bool('auto-defrag')) await defragment(settings, endpoints);
-    tell();
-  } finally {
-    for (const client of clients) client.close();
-  }
+  for (let i = 0; i < CLIENTS[size]; i++)
+    clients.push(opened.use(await openClient({ ...settings, ...PATIENT }, endpoints)));
+  const [first] = clients;
+  const [endpoint] = endpoints;
+  if (first === undefined || endpoint === undefined) return;
+  await refuseKeys(first, prefix, settings.requestTimeoutMs);
+  const tell = await untilInterrupted(async (signal) => {
+    try {
+      return await check({ size, clients, prefix, signal, settings, endpoint });
+    } finally {
+      await cleanUp(first, prefix, flags.bool('auto-compact'));
+    }
+  });
+  if (flags.bool('auto-defrag')) await defragment(settings, endpoints);
+  tell();
 }
 
-async function refuseKeys(client: EtcdClient, prefix: string): Promise<void> {
+async function refuseKeys(client: EtcdClient, prefix: string, timeoutMs: number): Promise<void> {
   const { kvs } = await clientCall(Exit.error, () =>
-    client.kv.get(prefix, { prefix: true, limit: 1 }),
+    client.kv.get(prefix, { prefix: true, limit: 1, timeoutMs }),
   );
   if (kvs.length === 0) return;
   const quoted = JSON.stringify(prefix);

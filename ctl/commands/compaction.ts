@@ -26,8 +26,8 @@ async function run(invocation: Invocation): Promise<void> {
   const { flags, args } = invocation;
   if (args.length !== 1) throw badArgs('compaction command needs 1 argument');
   const revision = Number(parseInt64(args[0] ?? '', 10));
-  await withSession(invocation, async ({ client, timeout }) => {
-    await client.kv.compact(revision, { ...timeout, physical: flags.bool('physical') });
+  await withSession(invocation, async ({ client }) => {
+    await client.kv.compact(revision, { physical: flags.bool('physical') });
     writeOut(`compacted revision ${revision}\n`);
   });
 }

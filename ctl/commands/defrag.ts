@@ -6,7 +6,7 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
-import { applyEnvironment, clientSettings, timeoutOf } from '../global-flags.ts';
+import { clientSettings, timeoutOf } from '../global-flags.ts';
 import { runEtcdutl } from './moved-to-etcdutl.ts';
 
 export const defragCommand: Command = {
@@ -29,7 +29,6 @@ export const defragCommand: Command = {
 };
 
 async function run(invocation: Invocation): Promise<void> {
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   const timeout = timeoutOf(invocation);
   let failures = 0;

@@ -48,8 +48,8 @@ export interface DeleteRequest {
 
 async function run(invocation: Invocation): Promise<void> {
   const { key, options } = await deleteRequest(invocation);
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.kv.delete(key, { ...options, ...timeout });
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.kv.delete(key, options);
     display.show(deletePrinter, response);
   });
 }

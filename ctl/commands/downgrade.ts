@@ -34,8 +34,8 @@ async function downgrade(
   action: 'validate' | 'enable' | 'cancel',
 ): Promise<void> {
   const version = action === 'cancel' ? '' : versionOf(invocation);
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.maintenance.downgrade(action, version, timeout);
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.maintenance.downgrade(action, version);
     display.show(downgradePrinter, { action, response });
   });
 }

@@ -4,7 +4,7 @@ import { Session as ClientSession } from '../../client/session.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
-import { type Session, withSession } from '../global-flags.ts';
+import { type Session, withPatientSession } from '../global-flags.ts';
 import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
 import { getPrinter } from '../print/keys.ts';
 
@@ -32,7 +32,7 @@ async function run(invocation: Invocation): Promise<void> {
   const listen = invocation.flags.bool('listen');
   if (proposal === undefined && !listen) throw badArgs('no proposal argument but -l not set');
   if (proposal !== undefined && listen) throw badArgs('proposal given but -l is set');
-  await withSession(invocation, (session) =>
+  await withPatientSession(invocation, (session) =>
     untilInterrupted(async (signal) => {
       const lease = await ClientSession.open(session.client, { signal });
       const election = new Election(lease, name);

@@ -8,12 +8,7 @@ import { writeError } from '../../lib/process/output.ts';
 import type { AlarmMember } from '../../lib/proto/gen/rpc.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
-import {
-  applyEnvironment,
-  type ClientSettings,
-  clientSettings,
-  timeoutOf,
-} from '../global-flags.ts';
+import { type ClientSettings, clientSettings } from '../global-flags.ts';
 import { REFUSAL_PROBE_MS } from '../limits.ts';
 import { Display } from '../print/display.ts';
 import type { EndpointHealth } from '../print/endpoints.ts';
@@ -60,7 +55,6 @@ async function prepare(invocation: Invocation): Promise<{
   readonly display: Display;
   readonly endpoints: readonly string[];
 }> {
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   const display = new Display(invocation.flags);
   return { settings, display, endpoints: await endpointsToAsk(invocation, settings) };
@@ -68,13 +62,12 @@ async function prepare(invocation: Invocation): Promise<{
 
 async function health(invocation: Invocation): Promise<void> {
   const { settings, display, endpoints } = await prepare(invocation);
-  const timeout = timeoutOf(invocation);
   const list: EndpointHealth[] = [];
   await Promise.all(
     endpoints.map(async (endpoint) => {
       const startMs = performance.now();
       const found = await atEndpoint(settings, endpoint, (client) =>
-        healthOf(client, { endpoint, settings }, timeout),
+        healthOf(client, endpoint, settings),
       ).catch((error: unknown): EndpointHealth => {
         // etcd: an entry for which no client can be made is unhealthy, and hides no other.
         return { endpoint, health: false, took: tookSince(startMs), error: errorText(error) };
@@ -89,16 +82,16 @@ async function health(invocation: Invocation): Promise<void> {
 
 async function healthOf(
   client: EtcdClient,
-  { endpoint, settings }: { readonly endpoint: string; readonly settings: ClientSettings },
-  timeout: { readonly timeoutMs: number },
+  endpoint: string,
+  settings: ClientSettings,
 ): Promise<EndpointHealth> {
   const startMs = performance.now();
-  const problem = await problemOf(() => client.kv.get('health', timeout));
+  const problem = await problemOf(() => client.kv.get('health'));
   const took = tookSince(startMs);
   if (problem !== '') {
     return { endpoint, health: false, took, error: await withCause(problem, endpoint, settings) };
   }
-  const alarms = await alarmsOf(client, timeout);
+  const alarms = await alarmsOf(client);
   return { endpoint, health: alarms === '', took, error: alarms };
 }
 
@@ -161,13 +154,10 @@ export function refusalText(error: unknown): string {
   return text.includes(OUT_OF_SERVICE) ? `${text}: ${REFUSES_CLIENTS}` : text;
 }
 
-async function alarmsOf(
-  client: EtcdClient,
-  timeout: { readonly timeoutMs: number },
-): Promise<string> {
+async function alarmsOf(client: EtcdClient): Promise<string> {
   let alarms: readonly AlarmMember[];
   try {
-    alarms = (await client.maintenance.alarms(timeout)).alarms;
+    alarms = (await client.maintenance.alarms()).alarms;
   } catch {
     return 'Unable to fetch the alarm list';
   }
@@ -177,9 +167,8 @@ async function alarmsOf(
 
 async function status(invocation: Invocation): Promise<void> {
   const { settings, display, endpoints } = await prepare(invocation);
-  const timeout = timeoutOf(invocation);
   const { list, failure } = await askEach(settings, endpoints, 'status', (client, endpoint) =>
-    client.maintenance.status({ ...timeout, endpoint }),
+    client.maintenance.status({ endpoint }),
   );
   display.show(endpointStatusPrinter, list);
   if (failure !== undefined) throw new SilentExit(Exit.error);
@@ -187,10 +176,9 @@ async function status(invocation: Invocation): Promise<void> {
 
 async function hashKv(invocation: Invocation): Promise<void> {
   const { settings, display, endpoints } = await prepare(invocation);
-  const timeout = timeoutOf(invocation);
   const revision = invocation.flags.int('rev');
   const { list, failure } = await askEach(settings, endpoints, 'hash', (client, endpoint) =>
-    client.maintenance.hashKv(endpoint, revision, timeout),
+    client.maintenance.hashKv(endpoint, revision),
   );
   display.show(endpointHashPrinter, list);
   if (failure !== undefined) throw new ExitError(Exit.error, failure);

@@ -29,7 +29,7 @@ export async function getParts(
   options: GetOptions,
   isStreamed: boolean,
 ): Promise<RangeParts> {
-  if (!isStreamed) return await client.caller.unary(RANGE, rangeRequest(key, options), timeout);
+  if (!isStreamed) return await client.caller.unary(RANGE, rangeRequest(key, options));
   const parts: RangeResponse[] = [];
   for await (const part of client.kv.getStream(key, { ...options, ...timeout })) parts.push(part);
   return {

@@ -6,7 +6,7 @@ import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
-import { openSession, type Session } from '../global-flags.ts';
+import { type Session, withPatientSession, withSession } from '../global-flags.ts';
 import { hexLease } from '../print/go-text.ts';
 import {
   leaseGrantPrinter,
@@ -51,10 +51,10 @@ export const leaseCommand: Command = {
 async function grant(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('lease grant command needs TTL argument');
   const ttl = numberOf(invocation.args[0], 10, (why) => `bad TTL (${why})`);
-  await withOpenSession(invocation, async ({ client, display, timeout }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(
       Exit.error,
-      () => client.leases.grant(Number(ttl), timeout),
+      () => client.leases.grant(Number(ttl)),
       (text) => `failed to grant lease (${text})`,
     );
     display.show(leaseGrantPrinter, response);
@@ -64,10 +64,10 @@ async function grant(invocation: Invocation): Promise<void> {
 async function revoke(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('lease revoke command needs 1 argument');
   const id = leaseId(invocation.args[0]);
-  await withOpenSession(invocation, async ({ client, display, timeout }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(
       Exit.error,
-      () => client.leases.revoke(id, timeout),
+      () => client.leases.revoke(id),
       (text) => `failed to revoke lease (${text})`,
     );
     display.show(leaseRevokePrinter, { id, response });
@@ -80,7 +80,7 @@ async function timeToLive(invocation: Invocation): Promise<void> {
   }
   const id = leaseId(invocation.args[0]);
   const keys = invocation.flags.bool('keys');
-  await withOpenSession(invocation, async ({ client, display }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(Exit.badConnection, () =>
       client.leases.timeToLive(id, { keys }),
     );
@@ -89,7 +89,7 @@ async function timeToLive(invocation: Invocation): Promise<void> {
 }
 
 async function list(invocation: Invocation): Promise<void> {
-  await withOpenSession(invocation, async ({ client, display }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(Exit.badConnection, () => client.leases.list());
     display.show(leaseListPrinter, response);
   });
@@ -100,10 +100,9 @@ async function keepAlive(invocation: Invocation): Promise<void> {
     throw badArgs('lease keep-alive command needs lease ID as argument');
   }
   const id = leaseId(invocation.args[0]);
-  await withOpenSession(invocation, async (session) => {
-    if (invocation.flags.bool('once')) await keepAliveOnce(session, id);
-    else await keepAliveUntilGone(session, id);
-  });
+  if (invocation.flags.bool('once'))
+    await withSession(invocation, (session) => keepAliveOnce(session, id));
+  else await withPatientSession(invocation, (session) => keepAliveUntilGone(session, id));
 }
 
 async function keepAliveOnce({ client, display }: Session, id: bigint): Promise<void> {
@@ -116,18 +115,6 @@ async function keepAliveUntilGone({ client, display }: Session, id: bigint): Pro
   keeper.on('renewed', (response) => display.show(leaseKeepAlivePrinter, response));
   await keeper.done;
   if (display.format === 'simple') writeOut(`lease ${hexLease(id)} expired or revoked.\n`);
-}
-
-async function withOpenSession(
-  invocation: Invocation,
-  use: (session: Session) => Promise<void>,
-): Promise<void> {
-  const session = await openSession(invocation);
-  try {
-    await use(session);
-  } finally {
-    session.client.close();
-  }
 }
 
 function leaseId(text: string | undefined): bigint {

@@ -5,7 +5,7 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { runChild } from '../child-process.ts';
-import { type Session, withSession } from '../global-flags.ts';
+import { type Session, withPatientSession } from '../global-flags.ts';
 import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
 import { getPrinter } from '../print/keys.ts';
 
@@ -23,7 +23,7 @@ async function run(invocation: Invocation): Promise<void> {
     throw badArgs('lock takes a lock name argument and an optional command to execute');
   }
   const ttlSeconds = invocation.flags.int('ttl');
-  await withSession(invocation, (session) =>
+  await withPatientSession(invocation, (session) =>
     untilInterrupted(async (signal) => {
       const lease = await ClientSession.open(session.client, { ttlSeconds, signal });
       const mutex = new Mutex(lease, name);

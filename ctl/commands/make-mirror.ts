@@ -14,9 +14,10 @@ import {
   type ClientSettings,
   clientSettings,
   openClient,
+  PATIENT,
   tlsOf,
   userCredentials,
-  withSession,
+  withPatientSession,
 } from '../global-flags.ts';
 import { MIRROR_COUNT_INTERVAL_MS } from '../limits.ts';
 import { Progress } from '../progress.ts';
@@ -91,15 +92,14 @@ async function run(invocation: Invocation): Promise<void> {
   }
   const resumeFile = flags.text('resume-file');
   if (resumeFile !== '' && flags.changed('rev')) throw chooseOne('resume-file', 'rev');
-  await withSession(invocation, async ({ client }) => {
-    const target = await openClient(await destinationSettings(invocation), [destination]);
+  await withPatientSession(invocation, async ({ client }) => {
+    await using target = await openClient(await destinationSettings(invocation), [destination]);
     const mirror = new Mirror(invocation, client, target);
     const timer = setInterval(() => writeOut(`${mirror.copiedCount}\n`), MIRROR_COUNT_INTERVAL_MS);
     try {
       await mirror.run();
     } finally {
       clearInterval(timer);
-      target.close();
     }
   });
 }
@@ -110,6 +110,7 @@ async function destinationSettings(invocation: Invocation): Promise<ClientSettin
   const password = flags.text('dest-password');
   return {
     ...(await clientSettings(invocation)),
+    ...PATIENT,
     tls: tlsOf(invocation, {
       cert: 'dest-cert',
       key: 'dest-key',

@@ -41,9 +41,9 @@ export async function replaceMember(invocation: Invocation): Promise<void> {
   if (statSync(dataDir, { throwIfNoEntry: false })?.isDirectory() !== true) {
     throw badArgs('--data-dir must name the data directory of the member, which has to exist');
   }
-  await withSession(invocation, async ({ client, timeout }) => {
+  await withSession(invocation, async ({ client }) => {
     const { header, members } = await client.cluster
-      .memberList({ ...timeout, linearizable: true })
+      .memberList({ linearizable: true })
       .catch((error: unknown) => {
         throw refusal(`no quorum of the other members answers (${errorText(error)})`);
       });
@@ -55,13 +55,13 @@ export async function replaceMember(invocation: Invocation): Promise<void> {
     );
     if (old !== undefined) await refuseIfRunning(client, old, paths);
     writeReplacement(dataDir, record);
-    if (old !== undefined) await patiently(() => client.cluster.memberRemove(old.id, timeout));
+    if (old !== undefined) await patiently(() => client.cluster.memberRemove(old.id));
     const isAdded = (member: Member): boolean =>
       member.name === '' &&
       member.isLearner &&
       member.peerUrls.some((url) => record.peerUrls.includes(url));
     const add = (): Promise<MemberAddResponse> =>
-      client.cluster.memberAdd(record.peerUrls, { ...timeout, isLearner: true });
+      client.cluster.memberAdd(record.peerUrls, { isLearner: true });
     const newId = formatId((members.find(isAdded) ?? (await patiently(add)).member)?.id ?? 0n);
     writeReplacement(dataDir, { ...record, newId });
     writeOut(

@@ -93,8 +93,8 @@ async function add(invocation: Invocation): Promise<void> {
   // etcd: the client checks the URLs of new members before it asks.
   checkPeerUrls(peerUrls.split(','));
   const isLearner = flags.bool('learner');
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.cluster.memberAdd(peerUrls.split(','), { ...timeout, isLearner });
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.cluster.memberAdd(peerUrls.split(','), { isLearner });
     display.show(memberAddPrinter, response);
     if (display.format === 'simple') writeOut(startLines(response, name, peerUrls));
   });
@@ -118,8 +118,8 @@ function startLines(response: MemberAddResponse, name: string, peerUrls: string)
 
 async function remove(invocation: Invocation): Promise<void> {
   const id = memberId(invocation);
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.cluster.memberRemove(id, timeout);
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.cluster.memberRemove(id);
     display.show(memberRemovePrinter, { id, response });
   });
 }
@@ -127,24 +127,24 @@ async function remove(invocation: Invocation): Promise<void> {
 async function update(invocation: Invocation): Promise<void> {
   const id = memberId(invocation);
   const peerUrls = peerUrlsOf(invocation).split(',');
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.cluster.memberUpdate(id, peerUrls, timeout);
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.cluster.memberUpdate(id, peerUrls);
     display.show(memberUpdatePrinter, { id, response });
   });
 }
 
 async function list(invocation: Invocation): Promise<void> {
   const linearizable = !isSerializable(invocation.flags.text('consistency'));
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.cluster.memberList({ ...timeout, linearizable });
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.cluster.memberList({ linearizable });
     display.show(memberListPrinter, response);
   });
 }
 
 async function promote(invocation: Invocation): Promise<void> {
   const id = memberId(invocation);
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.cluster.memberPromote(id, timeout);
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.cluster.memberPromote(id);
     display.show(memberPromotePrinter, { id, response });
   });
 }

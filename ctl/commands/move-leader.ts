@@ -6,13 +6,7 @@ import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
-import {
-  applyEnvironment,
-  type ClientSettings,
-  clientSettings,
-  endpointsOf,
-  timeoutOf,
-} from '../global-flags.ts';
+import { type ClientSettings, clientSettings, endpointsOf } from '../global-flags.ts';
 import { moveLeaderPrinter } from '../print/cluster.ts';
 import { Display } from '../print/display.ts';
 import { listText } from '../print/go-text.ts';
@@ -27,17 +21,15 @@ export const moveLeaderCommand: Command = {
 async function run(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('move-leader command needs 1 argument');
   const targetId = targetOf(invocation);
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   const display = new Display(invocation.flags);
   const endpoints = await endpointsOf(invocation);
-  const timeout = timeoutOf(invocation);
   await clientCall(Exit.error, async () => {
-    const leader = await findLeader(settings, endpoints, timeout);
+    const leader = await findLeader(settings, endpoints);
     if (leader === undefined) throw badArgs(`no leader endpoint given at ${listText(endpoints)}`);
     const { endpoint, leaderId } = leader;
     const response = await atEndpoint(settings, endpoint, (client) =>
-      client.maintenance.moveLeader(targetId, timeout),
+      client.maintenance.moveLeader(targetId),
     );
     display.show(moveLeaderPrinter, { leaderId, targetId, response });
   });
@@ -46,12 +38,9 @@ async function run(invocation: Invocation): Promise<void> {
 async function findLeader(
   settings: ClientSettings,
   endpoints: readonly string[],
-  timeout: { readonly timeoutMs: number },
 ): Promise<{ readonly endpoint: string; readonly leaderId: bigint } | undefined> {
   for (const endpoint of endpoints) {
-    const status = await atEndpoint(settings, endpoint, (client) =>
-      client.maintenance.status(timeout),
-    );
+    const status = await atEndpoint(settings, endpoint, (client) => client.maintenance.status());
     if (status.header?.memberId === status.leader) return { endpoint, leaderId: status.leader };
   }
   return undefined;

@@ -8,7 +8,7 @@ import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { readInput } from '../../lib/command-line/terminal.ts';
-import { withSession } from '../global-flags.ts';
+import { requestBytesMax, withSession } from '../global-flags.ts';
 import { putPrinter } from '../print/keys.ts';
 
 const FLAGS: readonly FlagSpec[] = [
@@ -49,18 +49,20 @@ export interface PutRequest {
 }
 
 async function run(invocation: Invocation): Promise<void> {
-  const { key, value, options } = await putRequest(invocation);
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.kv.put(key, value, { ...options, ...timeout });
+  const isPiped = invocation.args.length === 1 && !invocation.flags.bool('ignore-value');
+  const piped = isPiped ? await readInput(requestBytesMax(invocation)) : undefined;
+  const { key, value, options } = putRequest(invocation, piped);
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.kv.put(key, value, options);
     display.show(putPrinter, response);
   });
 }
 
 /** Parses the arguments of a put, also within a transaction. Throws ExitError. */
-export async function putRequest({
-  flags,
-  args,
-}: Pick<Invocation, 'flags' | 'args'>): Promise<PutRequest> {
+export function putRequest(
+  { flags, args }: Pick<Invocation, 'flags' | 'args'>,
+  piped: Uint8Array = new Uint8Array(),
+): PutRequest {
   const [key, text] = args;
   if (key === undefined) throw badArgs(NEEDS);
   const ignoreValue = flags.bool('ignore-value');
@@ -71,10 +73,10 @@ export async function putRequest({
   if (args.length > 2) {
     throw badArgs(`put command got ${args.length} arguments; write a value with spaces in quotes`);
   }
-  const value = ignoreValue ? new Uint8Array() : await valueBytes(text);
+  if (!ignoreValue && text === undefined && piped.length === 0) throw badArgs(NEEDS);
   return {
     key: rawBytes(key),
-    value,
+    value: text === undefined ? piped : rawBytes(text),
     options: {
       lease: leaseOf(flags.text('lease')),
       prevKv: flags.bool('prev-kv'),
@@ -82,13 +84,6 @@ export async function putRequest({
       ignoreLease: flags.bool('ignore-lease'),
     },
   };
-}
-
-async function valueBytes(text: string | undefined): Promise<Uint8Array> {
-  if (text !== undefined) return rawBytes(text);
-  const value = await readInput();
-  if (value.length === 0) throw badArgs(NEEDS);
-  return value;
 }
 
 function leaseOf(text: string): bigint {

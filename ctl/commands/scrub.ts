@@ -8,7 +8,7 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
-import { applyEnvironment, clientSettings, timeoutOf } from '../global-flags.ts';
+import { clientSettings, givenTimeout } from '../global-flags.ts';
 
 export const scrubCommand: Command = {
   use: 'scrub',
@@ -20,17 +20,16 @@ export const scrubCommand: Command = {
 
 async function run(invocation: Invocation): Promise<void> {
   if (invocation.args.length > 0) throw badArgs('scrub accepts no arguments');
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   // Everything is read, which takes longer than the default allows.
-  const timeout = invocation.flags.changed('command-timeout') ? timeoutOf(invocation) : {};
+  const timeout = givenTimeout(invocation);
   let isClean = true;
   for (const endpoint of await endpointsToAsk(invocation, settings)) {
     const startMs = performance.now();
     try {
       const { findings } = await atEndpoint(settings, endpoint, async ({ maintenance }) => {
         // Without a deadline, the scrub would wait for ever for a member that cannot be reached.
-        await maintenance.diskStatus(endpoint, timeoutOf(invocation));
+        await maintenance.diskStatus(endpoint);
         return await maintenance.scrub(endpoint, timeout);
       });
       for (const { damage, repaired } of findings) {

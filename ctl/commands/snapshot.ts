@@ -6,7 +6,7 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
-import { applyEnvironment, clientSettings, endpointsOf, timeoutOf } from '../global-flags.ts';
+import { clientSettings, endpointsOf, givenTimeout, PATIENT } from '../global-flags.ts';
 import { listText } from '../print/go-text.ts';
 import { SNAPSHOT_RESTORE_FLAGS } from '../utl/restore-flag-specs.ts';
 import { isSerializable } from './get.ts';
@@ -54,8 +54,7 @@ async function save(invocation: Invocation): Promise<void> {
   if (path === undefined || invocation.args.length > 1) {
     throw badArgs('snapshot save expects one argument <filename>');
   }
-  applyEnvironment(invocation);
-  const settings = await clientSettings(invocation);
+  const settings = { ...(await clientSettings(invocation)), ...PATIENT };
   const endpoints = await endpointsOf(invocation);
   const [endpoint] = endpoints;
   if (endpoint === undefined || endpoints.length > 1) {
@@ -65,9 +64,7 @@ async function save(invocation: Invocation): Promise<void> {
     );
   }
   // Snapshots can take long, so only an explicit timeout applies.
-  const timeout: { timeoutMs?: number } = invocation.flags.changed('command-timeout')
-    ? timeoutOf(invocation)
-    : {};
+  const timeout = givenTimeout(invocation);
   const mayBeOld = isSerializable(invocation.flags.text('consistency'));
   const { confirmCurrent, saveFile } = await import('./snapshot-file.ts');
   const version = await clientCall(Exit.interrupted, () =>

@@ -85,8 +85,8 @@ export const quotaCommand: Command = {
 async function setLimits(invocation: Invocation): Promise<void> {
   const account = accountOf(invocation);
   const [requests, bytes, watchers, leases] = amountsOf(invocation, LIMIT_FLAGS);
-  await withTenants(invocation, async ({ client: { tenants }, display, timeout }) => {
-    const { limits } = await tenants.settings(timeout);
+  await withTenants(invocation, async ({ client: { tenants }, display }) => {
+    const { limits } = await tenants.settings();
     const old = limits.find(({ user, role }) => user === account.user && role === account.role);
     const wanted = {
       requestsPerSecond: requests ?? old?.requestsPerSecond ?? 0,
@@ -94,15 +94,15 @@ async function setLimits(invocation: Invocation): Promise<void> {
       watchers: watchers ?? old?.watchers ?? 0,
       leases: leases ?? old?.leases ?? 0,
     };
-    await tenants.setLimits(account, wanted, timeout);
+    await tenants.setLimits(account, wanted);
     display.show(tenantChangePrinter, `Limits of ${invocation.args.join(' ')} updated`);
   });
 }
 
 async function removeLimits(invocation: Invocation): Promise<void> {
   const account = accountOf(invocation);
-  await withTenants(invocation, async ({ client, display, timeout }) => {
-    await client.tenants.setLimits(account, {}, timeout);
+  await withTenants(invocation, async ({ client, display }) => {
+    await client.tenants.setLimits(account, {});
     display.show(tenantChangePrinter, `Limits of ${invocation.args.join(' ')} removed`);
   });
 }
@@ -111,12 +111,10 @@ async function setQuota(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('quota set needs one prefix');
   const prefix = rawBytes(invocation.args[0] ?? '');
   const [bytes, keys] = amountsOf(invocation, QUOTA_FLAGS);
-  await withTenants(invocation, async ({ client: { tenants }, display, timeout }) => {
-    const old = (await tenants.settings(timeout)).quotas.find((quota) =>
-      equalBytes(quota.prefix, prefix),
-    );
+  await withTenants(invocation, async ({ client: { tenants }, display }) => {
+    const old = (await tenants.settings()).quotas.find((quota) => equalBytes(quota.prefix, prefix));
     const wanted = { maxBytes: bytes ?? old?.maxBytes ?? 0, maxKeys: keys ?? old?.maxKeys ?? 0 };
-    await tenants.setQuota(prefix, wanted, timeout);
+    await tenants.setQuota(prefix, wanted);
     display.show(tenantChangePrinter, `Quota of ${quoted(prefix)} updated`);
   });
 }
@@ -126,13 +124,13 @@ async function removeQuota(invocation: Invocation): Promise<void> {
   const isAll = flags.bool('all');
   if (args.length !== (isAll ? 0 : 1)) throw badArgs('quota remove needs one prefix, or --all');
   const named = rawBytes(args[0] ?? '');
-  await withTenants(invocation, async ({ client: { tenants }, display, timeout }) => {
-    const quotas = (await tenants.settings(timeout)).quotas.filter(
+  await withTenants(invocation, async ({ client: { tenants }, display }) => {
+    const quotas = (await tenants.settings()).quotas.filter(
       ({ prefix }) => isAll || equalBytes(prefix, named),
     );
     if (!isAll && quotas.length === 0) throw badArgs(`prefix ${quoted(named)} has no quota`);
     for (const { prefix } of quotas) {
-      await tenants.setQuota(prefix, {}, timeout);
+      await tenants.setQuota(prefix, {});
       display.show(tenantChangePrinter, `Quota of ${quoted(prefix)} removed`);
     }
   });
@@ -140,8 +138,8 @@ async function removeQuota(invocation: Invocation): Promise<void> {
 
 async function list(invocation: Invocation, what: 'limit' | 'quota'): Promise<void> {
   if (invocation.args.length > 0) throw badArgs(`${what} list accepts no arguments`);
-  await withTenants(invocation, async ({ client, display, timeout }) => {
-    const { limits, quotas } = await client.tenants.settings(timeout);
+  await withTenants(invocation, async ({ client, display }) => {
+    const { limits, quotas } = await client.tenants.settings();
     if (what === 'limit') display.show(limitsPrinter, limits);
     else display.show(quotasPrinter, quotas);
   });

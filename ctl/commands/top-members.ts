@@ -30,8 +30,8 @@ export async function askMembers<Answer>(
         const isLearner = isEtcdError(error) && error.code === 'notSupportedForLearner';
         if (!isLearner || settings.credentials === undefined) throw await explained(error, client);
         // A learner refuses logins, but accepts the token of a voter.
-        const wider = await openClient(settings, endpoints);
-        return await ask(wider, endpoint).finally(() => wider.close());
+        await using wider = await openClient(settings, endpoints);
+        return await ask(wider, endpoint);
       }
     });
   const failures: ExitError[] = [];

@@ -8,7 +8,7 @@ import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
 import { CLUSTER_FLAG } from '../endpoints.ts';
-import { applyEnvironment, timeoutOf, withSession } from '../global-flags.ts';
+import { applyEnvironment, givenTimeout, timeoutOf, withSession } from '../global-flags.ts';
 import { Display } from '../print/display.ts';
 import type { Printer } from '../print/printer.ts';
 import { type UserRate, userRatesPrinter } from '../print/tenants.ts';
@@ -175,10 +175,14 @@ function scan<Response>(
   ask: (top: Top) => Promise<Response>,
 ): Promise<void> {
   return withSession(invocation, async ({ client, display }) => {
-    const answer = await ask(client.top).catch(async (error: unknown) => {
+    try {
+      // A scan has no deadline, and would wait for ever for a cluster that cannot be reached.
+      await client.cluster.memberList({ linearizable: false });
+      const answer = await ask(client.top);
+      display.show(printerOf(!invocation.flags.changed('depth')), answer);
+    } catch (error) {
       throw await explained(error, client);
-    });
-    display.show(printerOf(!invocation.flags.changed('depth')), answer);
+    }
   });
 }
 
@@ -189,7 +193,7 @@ function scanOf(invocation: Invocation): PrefixSizesOptions {
     depth: flags.int('depth'),
     limit: flags.int('limit'),
     // Every value is read, which takes longer than the default allows.
-    ...(flags.changed('command-timeout') ? timeoutOf(invocation) : {}),
+    ...givenTimeout(invocation),
   };
 }
 
@@ -209,10 +213,10 @@ async function users(invocation: Invocation): Promise<void> {
   await askMembers(
     invocation,
     async ({ tenants }, endpoint): Promise<UserRate[]> => {
-      const first = await tenants.usage(endpoint, timeoutOf(invocation));
+      const first = await tenants.usage(endpoint);
       const startMs = performance.now();
       await sleep(durationMs);
-      const last = await tenants.usage(endpoint, timeoutOf(invocation));
+      const last = await tenants.usage(endpoint);
       const seconds = (performance.now() - startMs) / 1000;
       const before = new Map(first.users.map((row) => [row.user, row]));
       return last.users.map((row) => ({

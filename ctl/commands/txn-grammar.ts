@@ -66,7 +66,7 @@ async function requestOf(
   parsed: { readonly flags: FlagSet; readonly args: readonly string[] },
 ): Promise<RequestOp> {
   if (command === putCommand) {
-    const { key, value, options } = await putRequest(parsed);
+    const { key, value, options } = putRequest(parsed);
     return putOp(key, value, options);
   }
   if (command === delCommand) {

@@ -5,9 +5,16 @@ import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { inputLines } from '../../lib/command-line/terminal.ts';
 import { writeOut } from '../../lib/process/output.ts';
-import { withSession } from '../global-flags.ts';
+import { requestBytesMax, withSession } from '../global-flags.ts';
 import { txnPrinter } from '../print/keys.ts';
 import { parseCompare, parseRequest } from './txn-grammar.ts';
+
+/** One byte of a request may be written as `\xff`. */
+const ESCAPE_LENGTH = 4;
+
+const INCOMPLETE =
+  'EOF: the input ended too early, and nothing was run; ' +
+  'each of its three parts must end with an empty line, including the last';
 
 export const txnCommand: Command = {
   use: 'txn [options]',
@@ -43,7 +50,7 @@ async function run(invocation: Invocation): Promise<void> {
     if (invocation.flags.bool('interactive')) writeOut(`${text}\n`);
   };
   await withSession(invocation, async ({ client, display }) => {
-    const lines = inputLines();
+    const lines = inputLines(ESCAPE_LENGTH * requestBytesMax(invocation));
     prompt('compares:');
     const compare = await readPart(lines, parseCompare);
     prompt('success requests (get, put, del):');
@@ -62,7 +69,7 @@ async function readPart<Item>(
   const items: Item[] = [];
   for (;;) {
     const { done, value } = await lines.next();
-    if (done === true) throw new ExitError(Exit.invalidInput, 'EOF');
+    if (done === true) throw new ExitError(Exit.invalidInput, INCOMPLETE);
     const line = trimmed(value);
     if (line === '') return items;
     items.push(await parse(line));

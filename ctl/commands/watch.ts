@@ -12,7 +12,7 @@ import { writeError, writeOut } from '../../lib/process/output.ts';
 import { createWatchResponse, type WatchResponse } from '../../lib/proto/gen/rpc.ts';
 import { runChild } from '../child-process.ts';
 import { errorText, isCallFailure } from '../failure.ts';
-import { openSession, type Session } from '../global-flags.ts';
+import { openSession, PATIENT, type Session, withPatientSession } from '../global-flags.ts';
 import { eventTypeName } from '../print/enum-names.ts';
 import { quoted } from '../print/go-text.ts';
 import { watchPrinter } from '../print/keys.ts';
@@ -41,13 +41,10 @@ async function run(invocation: Invocation): Promise<void> {
   }
   const [before, after] = splitAtSeparator(invocation);
   const args = watchArgs(before, after, environment);
-  const session = await openSession(invocation);
-  try {
+  await withPatientSession(invocation, async (session) => {
     const { key, options } = watchRequest(invocation.flags, args.keys);
     await showEvents(session, session.client.watches.open(key, options), args);
-  } finally {
-    session.client.close();
-  }
+  });
   throw new ExitError(Exit.interrupted, 'watch is canceled by the server');
 }
 
@@ -76,7 +73,7 @@ async function watchInteractively(
   invocation: Invocation,
   environment: EnvironmentKeys,
 ): Promise<void> {
-  const session = await openSession(invocation);
+  const session = await openSession(invocation, PATIENT);
   // A watch whose command fails ends the program while it waits for the next line.
   await new Promise<never>((_, reject) => {
     readWatches(session, environment, reject).catch(reject);

@@ -74,8 +74,7 @@ function hasVariables(path: string): boolean {
 /** A byte order mark stays, because systemd does not skip it either. Throws ExitError. */
 function readSmallFile(path: string): string {
   try {
-    if (statSync(path).size > CONFIG_FILE_BYTES_MAX) throw new Error(`${path} is too large`);
-    return readNamedFile(path).toString();
+    return readNamedFile(path, CONFIG_FILE_BYTES_MAX).toString();
   } catch (cause) {
     throw new ExitError(Exit.error, messageOf(cause), { cause });
   }

@@ -8,6 +8,7 @@ import { shownName } from '../../lib/base/password-request.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { askSecret, readInput } from '../../lib/command-line/terminal.ts';
+import { SECRET_LINE_BYTES_MAX } from '../../lib/process/limits.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { decodeText } from '../../lib/process/text-file.ts';
 import { BCRYPT_COST_DEFAULT } from '../../server/config/limits.ts';
@@ -73,7 +74,7 @@ async function readPassword(user: string): Promise<string> {
   const { isTTY } = process.stdin;
   const password = isTTY
     ? await askSecret(`New password of ${user}: `)
-    : decodeText(await readInput()).replace(/[\r\n]+$/, '');
+    : decodeText(await readInput(SECRET_LINE_BYTES_MAX)).replace(/[\r\n]+$/, '');
   if (password === '') throw badArgs('empty password');
   if (password.includes('\ufffd') || password.includes('\0'))
     throw badArgs('the password is not UTF-8 text');

@@ -3,16 +3,28 @@ import { readSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { TextDecoder } from 'node:util';
-import { INPUT_RETRY_MS, SECRET_LINE_BYTES_MAX } from '../process/limits.ts';
+import { INPUT_BYTES_MAX, INPUT_RETRY_MS, SECRET_LINE_BYTES_MAX } from '../process/limits.ts';
 import { writeOut } from '../process/output.ts';
 import { encodingOf } from '../process/text-file.ts';
-import { badArgs } from './exit-error.ts';
+import { badArgs, Exit, ExitError } from './exit-error.ts';
 import { rawText, requireUtf8 } from './raw-text.ts';
 
-/** All of standard input. */
-export async function readInput(): Promise<Buffer> {
-  const { buffer } = await import('node:stream/consumers');
-  return await buffer(process.stdin);
+/** All of standard input. Throws ExitError once it has more than `bytesMax` bytes. */
+export async function readInput(bytesMax: number = INPUT_BYTES_MAX): Promise<Buffer> {
+  return Buffer.concat(await Array.fromAsync(inputChunks(bytesMax)));
+}
+
+async function* inputChunks(bytesMax: number): AsyncGenerator<Buffer, void, undefined> {
+  let sizeBytes = 0;
+  for await (const chunk of process.stdin) {
+    sizeBytes += chunk.length;
+    if (sizeBytes > bytesMax) throw tooLong('the input', bytesMax);
+    yield chunk;
+  }
+}
+
+function tooLong(what: string, bytesMax: number): ExitError {
+  return new ExitError(Exit.error, `${what} is longer than the limit of ${bytesMax} bytes`);
 }
 
 /**
@@ -20,13 +32,19 @@ export async function readInput(): Promise<Buffer> {
  * etcdctl, an unterminated last line is dropped as incomplete. node:readline cannot do this: it
  * also ends a line at a lone carriage return, which may be part of a value.
  */
-export async function* inputLines(): AsyncGenerator<string, void, undefined> {
+export async function* inputLines(
+  bytesMax: number = Number.POSITIVE_INFINITY,
+): AsyncGenerator<string, void, undefined> {
   let rest = '';
   let toUtf8: ((chunk: Buffer) => Buffer) | undefined;
-  for await (const chunk of process.stdin) {
+  for await (const chunk of inputChunks(bytesMax)) {
     toUtf8 ??= converterFor(chunk);
-    const lines = (rest + toUtf8(chunk).toString('latin1')).split('\n');
+    const [first, ...others] = toUtf8(chunk).toString('latin1').split('\n');
+    const lines = [rest + first, ...others];
     rest = lines.pop() ?? '';
+    // Input without a limit of its own may go on for ever, but one line may not.
+    if (bytesMax === Number.POSITIVE_INFINITY && rest.length > INPUT_BYTES_MAX)
+      throw tooLong('a line', INPUT_BYTES_MAX);
     yield* lines.map((line) => lineText(Buffer.from(line, 'latin1')));
   }
 }

@@ -1,13 +1,25 @@
 // Reads files and explains their errors. Node's readFile does not say which path is a directory.
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { INPUT_BYTES_MAX } from './limits.ts';
 
-/** The content of a file; every error names it. `fd` is the file when it is open already. */
-export function readNamedFile(path: string, fd?: number): Buffer {
+/** The content of a file; every error names it. A pipe has no size, so the bytes are counted. */
+export function readNamedFile(path: string, bytesMax: number = INPUT_BYTES_MAX): Buffer {
+  const fd = openSync(path, 'r');
   try {
-    return readFileSync(fd ?? path);
+    const chunks: Buffer[] = [];
+    const chunk = Buffer.allocUnsafe(Buffer.poolSize);
+    for (let sizeBytes = 0; sizeBytes <= bytesMax;) {
+      const count = readSync(fd, chunk);
+      if (count === 0) return Buffer.concat(chunks);
+      chunks.push(Buffer.from(chunk.subarray(0, count)));
+      sizeBytes += count;
+    }
   } catch (error) {
     throw error instanceof Error ? Object.assign(error, { path }) : error;
+  } finally {
+    closeSync(fd);
   }
+  throw new Error(`${path} is too large: it has more than ${bytesMax} bytes`);
 }
 
 /**

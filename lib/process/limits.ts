@@ -62,6 +62,9 @@ export const DIRECTORY_READ_BYTES = 32_768;
 /** Entries that a reader gets in one turn where a directory is read as a whole. */
 export const DIRECTORY_TURN_ENTRIES = 1024;
 
+/** A file or a pipe that is read whole. The largest honest one is a long revocation list. */
+export const INPUT_BYTES_MAX: number = 64 * 1024 * 1024;
+
 /** A line with a password. Far more than bcrypt's 72 bytes, but an endless input ends. */
 export const SECRET_LINE_BYTES_MAX = 4096;
 

@@ -15,9 +15,9 @@ export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll('\r\n', '\n');
 }
 
-/** Every error names the file. `fd` is the file when it is open already. */
-export function readTextFile(path: string, fd?: number): string {
-  return decodeText(readNamedFile(path, fd));
+/** Every error names the file. */
+export function readTextFile(path: string, bytesMax?: number): string {
+  return decodeText(readNamedFile(path, bytesMax));
 }
 
 /** A PEM file as OpenSSL takes it. Anything else, such as DER or a raw key, keeps its bytes. */

@@ -1,5 +1,4 @@
 // Loads a member's configuration as this process sees it: its environment, files and address.
-import { closeSync, fstatSync, openSync } from 'node:fs';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { readTextFile } from '../../lib/process/text-file.ts';
 import { ConfigError } from '../config/config-error.ts';
@@ -25,18 +24,8 @@ export function loadProcessConfig(
 /** Throws ConfigError. */
 function readConfigFile(path: string): string {
   try {
-    const fd = openSync(path, 'r');
-    try {
-      const { size } = fstatSync(fd);
-      if (size > CONFIG_FILE_BYTES_MAX) {
-        throw new ConfigError(`${path} has ${size} bytes, more than ${CONFIG_FILE_BYTES_MAX}`);
-      }
-      return readTextFile(path, fd);
-    } finally {
-      closeSync(fd);
-    }
+    return readTextFile(path, CONFIG_FILE_BYTES_MAX);
   } catch (cause) {
-    if (cause instanceof ConfigError) throw cause;
     throw new ConfigError(messageOf(cause), { cause });
   }
 }

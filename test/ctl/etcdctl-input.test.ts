@@ -40,6 +40,19 @@ async function stored(key: string): Promise<Buffer | undefined> {
   return kv && Buffer.from(kv.value);
 }
 
+describe('input without an end', () => {
+  it.each([
+    ['ctl put k < /dev/zero', /the input is longer than the limit of 2097152 bytes/],
+    ['ETCDCTL_MAX_REQUEST_BYTES=99 ctl put k < /dev/zero', /limit of 99 bytes/],
+    ['ctl txn < /dev/zero', /the input is longer/],
+    [`yes 'ver("k") = "1"' | ctl txn --max-request-bytes=99999`, /the input is longer/],
+    ['ctl watch -i < /dev/zero', /a line is longer/],
+    ['ctl get k --cacert=/dev/zero', /zero is too large/],
+  ])('is refused: %s', async (line, wanted) => {
+    expect(await shell(line)).toMatch(wanted);
+  });
+});
+
 describe('a transaction', () => {
   it.each([
     [String.raw`put k "\xc3\xa9\xff\377\u00e9"`, bytes('\xc3\xa9\xff\xff\xc3\xa9')],

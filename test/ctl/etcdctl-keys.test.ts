@@ -137,7 +137,13 @@ describe('txn', () => {
       'Error: malformed comparison: nope("a") = "1" (unknown target nope)',
     ]);
     expect(await refused('\nfoo bar\n')).toEqual([3, 'Error: invalid txn request: foo bar']);
-    expect(await refused('\nput a 1\n')).toEqual([3, 'Error: EOF']);
+    for (const cut of ['\nput a 1\n', '\nput a 1\n\nput a 2']) {
+      expect(await refused(cut)).toEqual([3, expect.stringMatching(/^Error: EOF: .*empty line/)]);
+    }
+    expect(await refused('\nput a\n\n\n')).toEqual([
+      128,
+      expect.stringMatching(/needs 1 argument/),
+    ]);
   });
 });
 

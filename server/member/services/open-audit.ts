@@ -1,6 +1,5 @@
 // Opens the audit log, and connects it to the APIs that are not gRPC: v2 and the console's own.
 
-import { statSync } from 'node:fs';
 import { unescape as unescapePath } from 'node:querystring';
 import { prefixRangeEnd, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { cleanPath } from '../../../lib/base/clean-path.ts';
@@ -47,7 +46,7 @@ export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: num
 export function readAuditPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
   const source = policyFile === '' ? '--audit-policy' : `audit policy ${policyFile}`;
   try {
-    const text = policyFile === '' ? policy : readPolicyFile(policyFile);
+    const text = policyFile === '' ? policy : readTextFile(policyFile, CONFIG_FILE_BYTES_MAX);
     const document = parseYaml(text);
     const [loss] = findLosses(text);
     if (loss !== undefined) {
@@ -60,11 +59,6 @@ export function readAuditPolicy({ policy, policyFile }: AuditConfig): AuditPolic
   } catch (cause) {
     throw new StartError(`invalid ${source}: ${messageOf(cause)}`, { cause });
   }
-}
-
-function readPolicyFile(path: string): string {
-  if (statSync(path).size > CONFIG_FILE_BYTES_MAX) throw new Error('the file is too large');
-  return readTextFile(path);
 }
 
 export function createAuditor(
