@@ -25,6 +25,7 @@ export interface ConsoleDeps {
   readonly auth: AuthStore;
   /** Throws invalidAuthToken. */
   readonly identityOf: (token: string | undefined) => Identity | undefined;
+  readonly endToken: (token: string) => void;
   /** Whose limits a request counts against; undefined while authentication is off. */
   readonly tenantOf: (user: string) => Tenant | undefined;
   readonly clock: Clock;
@@ -71,11 +72,18 @@ export function createConsoleHandler(deps: ConsoleDeps): HttpHandler {
     else if (method === 'GET' || method === 'HEAD') respond(files.get(path) ?? NOT_FOUND);
     else if (!isFromPage(request)) respond(FOREIGN);
     else if (path === '/api/sign-in') respond(jsonResponse(200, deps.signInState()));
+    else if (path === '/api/sign-out') respond(signOut(deps, request));
     else if (GATEWAY_READS.includes(path)) deps.gateway(request, respond);
     else if (!GATEWAY_WRITES.includes(path)) api(request, respond);
     else if (headers[MODE_HEADER] === 'write') deps.gateway(request, respond);
     else respond(READ_ONLY);
   };
+}
+
+/** Needs no quorum, and is not subject to the user's limits. */
+function signOut({ endToken }: ConsoleDeps, { headers }: HttpRequest): HttpResponse {
+  endToken(headers['authorization'] ?? '');
+  return jsonResponse(200, {});
 }
 
 function createApiHandler(deps: ConsoleDeps): HttpHandler {

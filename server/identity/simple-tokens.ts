@@ -33,6 +33,9 @@ interface Holder {
   placedMs: number;
 }
 
+/** The user of a token that was ended. Its record spreads like any other, and overrules them. */
+const NOBODY = '';
+
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
 export class SimpleTokens implements Tokens {
@@ -126,6 +129,12 @@ export class SimpleTokens implements Tokens {
     done(assigned);
   }
 
+  end(token: string): void {
+    const hash = hashOf(token);
+    if (this.#holders.has(hash))
+      this.merge([{ hash, name: NOBODY, idleMs: 0, isLocal: false }], 0, true);
+  }
+
   // ---- what the auth store reports
 
   assign({ name, simpleToken, index }: Login): string {
@@ -214,6 +223,8 @@ export class SimpleTokens implements Tokens {
     const madeMs = this.#clock.monotonicMs() - ageMs;
     for (const { hash, name, idleMs, isLocal } of records) {
       const usedMs = madeMs - idleMs;
+      const earlier = this.#holders.get(hash);
+      if (name === NOBODY && earlier && earlier.identity.name !== NOBODY) this.#delete(earlier);
       const known = this.#holders.get(hash);
       if (known === undefined && this.#holders.size >= this.#countMax) continue;
       const holder = known ?? this.#add(hash, name, usedMs);
@@ -261,6 +272,7 @@ export class SimpleTokens implements Tokens {
   #find(token: string, nowMs: number): Holder | undefined {
     const holder = this.#shown.get(token) ?? this.#holders.get(hashOf(token));
     if (holder === undefined || this.#undated?.has(holder)) return undefined;
+    if (holder.identity.name === NOBODY) return undefined;
     if (nowMs - holder.usedMs > this.ttlMs && !this.#hasOpenStream(holder.hash)) {
       this.#delete(holder);
       return undefined;

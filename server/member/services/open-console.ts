@@ -28,7 +28,7 @@ import { createGateway, type Services } from './services.ts';
 type Shown = Reporting & Parts<'membership' | 'raft'>;
 
 export interface ConsoleParts {
-  readonly member: Shown & Parts<'lessor' | 'auth' | 'access' | 'registry'>;
+  readonly member: Shown & Parts<'lessor' | 'auth' | 'access' | 'registry' | 'tokens'>;
   readonly services: Services;
   readonly network: PeerNetwork;
   readonly leases: LeaseAccess;
@@ -77,6 +77,7 @@ export async function openConsole(
     metrics: services.metricsHttp,
     auth,
     identityOf: (token) => identityOfToken(access, token),
+    endToken: (token) => member.tokens.end?.(token),
     hostWhitelist: config.hostWhitelist,
     logger,
   });

@@ -100,6 +100,19 @@ describe('the journal', () => {
     expect((await start(new SteppedTime(), file, 10, revision, options)).knows(token)).toBe(false);
   });
 
+  it('keeps a token ended, also when its login is applied again', async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const before = await start(time, file);
+    const token = before.login('a');
+    await pass(time, 200);
+    before.tokens.end(token);
+    await pass(time, 200);
+    await before.journal.halt();
+    const after = await start(time, file);
+    after.apply('a');
+    expect(after.knows(token)).toBe(false);
+  });
+
   it('keeps a login that only the log has shown, still for this member alone', async () => {
     const [time, file] = [new SteppedTime(), new File()];
     const before = await start(time, file);
@@ -175,6 +188,24 @@ describe('sharing', () => {
     expect([a.knows(token), b.knows(token)]).toEqual([true, true]);
     await pass(time, 600);
     expect([a.knows(token), b.knows(token)]).toEqual([false, false]);
+  });
+
+  it('ends a token on both members, although the other one goes on using it', async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 500);
+    const [token, other] = [a.login('a'), a.login('b'), b.apply('a'), b.apply('b')];
+    await pass(time, 2500);
+    a.tokens.end(token);
+    for (let i = 0; i < 25; i++) {
+      expect(a.knows(token)).toBe(false);
+      b.tokens.holderOf(token, 3);
+      await pass(time, 100);
+    }
+    expect([b.knows(token), a.knows(other), b.knows(other)]).toEqual([false, true, true]);
+    await pass(time, 15_000);
+    for (const { tokens } of [a, b]) tokens.sweep();
+    expect([a.tokens.count, b.tokens.count]).toEqual([0, 0]);
   });
 
   it('takes nothing from a member that has not applied a revocation', async () => {
