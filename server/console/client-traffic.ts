@@ -2,7 +2,11 @@
 
 import { cpuUsage } from 'node:process';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
-import { decodeLeaseGrantRequest, decodeLeaseRevokeRequest } from '../../lib/proto/gen/rpc.ts';
+import {
+  decodeLeaseGrantRequest,
+  decodeLeaseKeepAliveRequest,
+  decodeLeaseRevokeRequest,
+} from '../../lib/proto/gen/rpc.ts';
 import type { ClientsResponse } from '../../lib/proto/gen/top.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
@@ -10,7 +14,12 @@ import type { GrpcCall, GrpcPeer } from '../rpc/grpc/types.ts';
 import type { ClientQuery } from './api.ts';
 import type { Counts } from './counts.ts';
 import { HeavyRows } from './heavy-rows.ts';
-import { LISTED_KEY_BYTES_MAX, STREAMS_PER_TURN, WEIGHED_TTL_SECONDS_MAX } from './limits.ts';
+import {
+  LISTED_KEY_BYTES_MAX,
+  RENEWED_LEASES_MAX,
+  STREAMS_PER_TURN,
+  WEIGHED_TTL_SECONDS_MAX,
+} from './limits.ts';
 import { NO_LOAD, rounded, timeTap } from './time-tap.ts';
 import type { Viewer } from './viewer.ts';
 
@@ -55,17 +64,17 @@ export async function countClients(
   const add = (call: GrpcCall, field: keyof typeof ZERO, amount: number): void =>
     addTo(call.peer, call.account?.user ?? access.nameOf(call), field, amount);
   const tap = timeTap(add);
-  const lastTtls = new WeakMap<GrpcPeer, number>();
+  const countLeases = leaseCounter(lessor, (call, sign, ttlSeconds) => {
+    add(call, 'leases', sign);
+    add(call, 'leaseSeconds', sign * Math.min(Math.max(ttlSeconds, 0), WEIGHED_TTL_SECONDS_MAX));
+  });
   const onReceived = (call: GrpcCall, sizeBytes: number, message: Uint8Array): void => {
     tap.onReceived(call, sizeBytes, message);
-    const isGrant = call.path === '/etcdserverpb.Lease/LeaseGrant';
-    if (!isGrant && call.path !== '/etcdserverpb.Lease/LeaseRevoke') return;
-    const sign = isGrant ? 1 : -1;
-    add(call, 'leases', sign);
-    // A member may get a revocation before it has applied the grant.
-    const ttlSeconds = ttlSecondsOf(message, isGrant, lessor) || (lastTtls.get(call.peer) ?? 0);
-    lastTtls.set(call.peer, ttlSeconds);
-    add(call, 'leaseSeconds', sign * ttlSeconds);
+    try {
+      countLeases(call, message);
+    } catch {
+      // The handler refuses a malformed request.
+    }
   };
   const usageBefore = cpuUsage();
   await counts.run(viewer, durationMs, () => {
@@ -97,16 +106,35 @@ export async function countClients(
   return { clients, ...rounded(rows.total), processorUs };
 }
 
-function ttlSecondsOf(message: Uint8Array, isGrant: boolean, lessor: ClientDeps['lessor']): number {
-  try {
-    const ttlSeconds = isGrant
-      ? decodeLeaseGrantRequest(message).ttl
-      : lessor.grantedTtlSeconds(decodeLeaseRevokeRequest(message).id);
-    return Math.min(Math.max(Number(ttlSeconds ?? 0), 0), WEIGHED_TTL_SECONDS_MAX);
-  } catch {
-    // The handler refuses a malformed request.
-    return 0;
-  }
+/** Counts a lease when it is granted or first renewed, and takes it off when it is revoked. */
+function leaseCounter(
+  lessor: ClientDeps['lessor'],
+  add: (call: GrpcCall, sign: 1 | -1, ttlSeconds: number) => void,
+): (call: GrpcCall, message: Uint8Array) => void {
+  const renewed = new Set<bigint>();
+  const grants = new WeakMap<GrpcPeer, { unrenewed: number; lastTtlSeconds: number }>();
+  return (call, message) => {
+    if (!call.path.startsWith('/etcdserverpb.Lease/')) return;
+    const own = grants.getOrInsert(call.peer, { unrenewed: 0, lastTtlSeconds: 0 });
+    if (call.path.endsWith('Grant')) {
+      own.lastTtlSeconds = Number(decodeLeaseGrantRequest(message).ttl);
+      own.unrenewed++;
+      add(call, 1, own.lastTtlSeconds);
+    } else if (call.path.endsWith('Revoke')) {
+      const { id } = decodeLeaseRevokeRequest(message);
+      if (!renewed.has(id) && own.unrenewed > 0) own.unrenewed--;
+      // A member may get a revocation before it has applied the grant.
+      add(call, -1, lessor.grantedTtlSeconds(id) ?? own.lastTtlSeconds);
+    } else if (call.path.endsWith('KeepAlive') && renewed.size < RENEWED_LEASES_MAX) {
+      const { id } = decodeLeaseKeepAliveRequest(message);
+      const ttlSeconds = lessor.grantedTtlSeconds(id);
+      if (ttlSeconds === undefined || renewed.has(id)) return;
+      renewed.add(id);
+      // A grant does not name its lease, so the client's next new renewal is taken to be for it.
+      if (own.unrenewed > 0) own.unrenewed--;
+      else add(call, 1, ttlSeconds);
+    }
+  };
 }
 
 function clipped(name: string): string {

@@ -100,5 +100,8 @@ export const GATEWAY_FACTOR = 4;
 /** What a lease adds to the reported size of the database, as measured with generated IDs. */
 export const LEASE_RECORD_BYTES = 55;
 
+/** The renewed leases that one count tells apart, in about 6 MB. */
+export const RENEWED_LEASES_MAX = 100_000;
+
 /** Longer leases all outlast an incident, and a single one must not outweigh a leak of many. */
 export const WEIGHED_TTL_SECONDS_MAX = 600;

@@ -24,6 +24,9 @@ export interface Scan {
   readonly visit: (key: Binary, row: number) => Binary | undefined;
 }
 
+/** No client can name the empty key, whose record holds the place of a raised revision. */
+const FIRST_KEY: Binary = '\0';
+
 export class Scanner {
   readonly store: MvccStore;
   readonly #work: LongWork;
@@ -39,7 +42,7 @@ export class Scanner {
     const owner = ownerOfViewer(viewer);
     if (!this.#scans.take(owner)) throw new EtcdError('tooManyRequests');
     try {
-      let from = scan.from ?? '';
+      let from = scan.from || FIRST_KEY;
       for (const { begin, end } of withPrefix(viewer.read, scan.prefix)) {
         if (from < begin) from = begin;
         while (from < end) from = await this.#walk(viewer, scan, from, end);
@@ -52,7 +55,8 @@ export class Scanner {
   /** The current keys of a prefix that the viewer may read. */
   count({ read }: Viewer, prefix: Binary): number {
     return withPrefix(read, prefix).reduce(
-      (sum, { begin, end }) => sum + this.store.index.countLive(bytesOf(begin), boundOf(end)),
+      (sum, { begin, end }) =>
+        sum + this.store.index.countLive(bytesOf(begin || FIRST_KEY), boundOf(end)),
       0,
     );
   }

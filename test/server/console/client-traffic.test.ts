@@ -1,10 +1,14 @@
 // The weights that keep an innocent client out of the first row of `top clients`.
 import { expect, it } from 'vitest';
-import { encodeLeaseGrantRequest, encodeLeaseRevokeRequest } from '../../../lib/proto/gen/rpc.ts';
+import {
+  encodeLeaseGrantRequest,
+  encodeLeaseKeepAliveRequest,
+  encodeLeaseRevokeRequest,
+} from '../../../lib/proto/gen/rpc.ts';
 import { countClients } from '../../../server/console/client-traffic.ts';
 import { passwordClient } from '../../../server/rpc/authenticate.ts';
 
-/** Ranks the requests that `act` sends to a member that has applied none of the grants. */
+/** Ranks the requests that `act` sends to a member that has only the leases from 100 on. */
 async function leaseSeconds(act) {
   let tap = { onReceived: undefined };
   const addTap = (added) => {
@@ -14,7 +18,7 @@ async function leaseSeconds(act) {
   const deps = {
     grpc: { addTap, streams: () => [], peers: () => [] },
     access: { nameOf: () => '' },
-    lessor: { grantedTtlSeconds: () => undefined },
+    lessor: { grantedTtlSeconds: (id) => (id >= 100n ? 60 : undefined) },
   };
   const clientAt = (address: string) => {
     const peer = { remoteAddress: `${address}:1`, commonName: '' };
@@ -22,7 +26,8 @@ async function leaseSeconds(act) {
       tap.onReceived({ peer, path: `/etcdserverpb.Lease/${method}` }, message.length, message);
     return {
       grant: (ttl: number) => send('LeaseGrant', encodeLeaseGrantRequest({ ttl, id: 0n })),
-      revoke: () => send('LeaseRevoke', encodeLeaseRevokeRequest({ id: 1n })),
+      revoke: (id = 1n) => send('LeaseRevoke', encodeLeaseRevokeRequest({ id })),
+      renew: (id: bigint) => send('LeaseKeepAlive', encodeLeaseKeepAliveRequest({ id })),
     };
   };
   const run = (_viewer, _durationMs, begin) => {
@@ -58,6 +63,23 @@ it('lets a revocation cancel a grant that the member has not applied', async () 
   });
   expect(rows).toEqual([
     ['leaker', 60],
+    ['tidy', 0],
+  ]);
+});
+
+it('counts each lease that a client renews once, also a new one', async () => {
+  const rows = await leaseSeconds((clientAt) => {
+    const [holder, taker, tidy] = ['holder', 'taker', 'tidy'].map(clientAt);
+    for (const id of [100n, 101n, 102n, 100n, 1n]) holder.renew(id);
+    taker.grant(60);
+    taker.renew(200n);
+    tidy.grant(60);
+    tidy.renew(300n);
+    tidy.revoke(300n);
+  });
+  expect(rows).toEqual([
+    ['holder', 180],
+    ['taker', 60],
     ['tidy', 0],
   ]);
 });
