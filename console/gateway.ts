@@ -1,7 +1,7 @@
 // The page's calls to etcd's JSON API: read, guarded write, revoke and watch.
 import type { Binary, Interval } from '../server/console/api.ts';
 import { END } from '../server/console/intervals.ts';
-import { post, postJson } from './requests.ts';
+import { OutcomeUnknown, post, postJson } from './requests.ts';
 import { t } from './texts/language.ts';
 
 export interface KeyValue {
@@ -28,6 +28,7 @@ export interface WireRange {
 interface Txn {
   readonly compare: readonly object[];
   readonly success: readonly object[];
+  readonly failure?: readonly object[];
 }
 
 interface WireTxn {
@@ -76,11 +77,7 @@ export function putKey(
   seen: KeyValue | null,
   signal: AbortSignal,
 ): Promise<void> {
-  return writeGuarded(
-    guardedPut(key, value, seen),
-    seen === null ? t.keyExists : t.conflict,
-    signal,
-  );
+  return writeGuarded(guardedPut(key, value, seen), { key, value, seen }, signal);
 }
 
 /** Creates a key with a lease of its own. After any failure, the lease is revoked. */
@@ -97,7 +94,7 @@ export async function putExpiringKey(
     { mode: 'write' },
   );
   try {
-    await writeGuarded(guardedPut(key, value, null, ID), t.keyExists, signal);
+    await writeGuarded(guardedPut(key, value, null, ID), { key, value, seen: null }, signal);
   } catch (error) {
     // If this fails too, the lease expires by itself, and the first error says more.
     await revokeLease(ID).catch(() => undefined);
@@ -105,12 +102,10 @@ export async function putExpiringKey(
   }
 }
 
-export function deleteKey({ key, modRevision }: KeyValue, signal: AbortSignal): Promise<void> {
-  return writeGuarded(
-    guarded(key, modRevision, { request_delete_range: { key: btoa(key) } }),
-    t.conflict,
-    signal,
-  );
+export function deleteKey(seen: KeyValue, signal: AbortSignal): Promise<void> {
+  const { key, modRevision } = seen;
+  const txn = guarded(key, modRevision, { request_delete_range: { key: btoa(key) } });
+  return writeGuarded(txn, { key, value: undefined, seen }, signal);
 }
 
 export function guardedPut(key: Binary, value: Binary, seen: KeyValue | null, lease?: string): Txn {
@@ -127,8 +122,35 @@ export function transact(txn: Partial<Txn>, signal: AbortSignal): Promise<WireTx
   return postJson('v3/kv/txn', txn, { mode: 'write', signal });
 }
 
-async function writeGuarded(txn: Txn, conflict: string, signal: AbortSignal): Promise<void> {
-  if (!(await transact(txn, signal)).succeeded) throw new Error(conflict);
+interface Change {
+  readonly key: Binary;
+  /** Undefined for a deletion. */
+  readonly value: Binary | undefined;
+  readonly seen: KeyValue | null;
+}
+
+/** The guards of writes that got no answer. Such a write may be what a later one conflicts with. */
+const unansweredGuards = new Set<string>();
+
+async function writeGuarded(
+  txn: Txn,
+  { key, value, seen }: Change,
+  signal: AbortSignal,
+): Promise<void> {
+  const guard = JSON.stringify(txn.compare);
+  const failure = [{ request_range: { key: btoa(key) } }];
+  const { succeeded, responses } = await transact({ ...txn, failure }, signal).catch((error) => {
+    if (error instanceof OutcomeUnknown) unansweredGuards.add(guard);
+    throw error;
+  });
+  if (succeeded) {
+    unansweredGuards.delete(guard);
+    return;
+  }
+  // A browser also repeats a request by itself, if a connection that it has reused is cut.
+  const [current] = (responses?.[0]?.response_range?.kvs ?? []).map(keyValueOf);
+  if (unansweredGuards.has(guard) || current?.value === value) throw new Error(t.mayBeSaved);
+  throw new Error(seen === null ? t.keyExists : t.conflict);
 }
 
 export async function revokeLease(id: string): Promise<void> {

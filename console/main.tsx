@@ -3,7 +3,7 @@
 import { render } from 'preact';
 import { guardUnsaved, unsaved } from './keys/unsaved.ts';
 import { POLL_MS } from './limits.ts';
-import { Problem } from './parts/display.tsx';
+import { Loaded } from './parts/loaded.tsx';
 import { applyPreferences, Preferences } from './preferences.tsx';
 import { SignInRequired } from './requests.ts';
 import { Shell } from './shell.tsx';
@@ -12,10 +12,11 @@ import { onSignOutElsewhere } from './token.ts';
 import { useApi } from './use-query.ts';
 
 function App() {
-  const { data, error, oldSinceMs, reload } = useApi('session', {}, POLL_MS);
+  const query = useApi('session', {}, POLL_MS);
+  const { data, error, oldSinceMs, reload } = query;
   const preferences = <Preferences onChange={draw} />;
   if (error instanceof SignInRequired) return <SignIn onDone={reload}>{preferences}</SignIn>;
-  if (data === undefined) return <Problem error={error} />;
+  if (data === undefined) return <Loaded query={query} />;
   return (
     <Shell session={data} error={error} oldSinceMs={oldSinceMs}>
       {preferences}

@@ -3,10 +3,18 @@ import type { Api } from '../server/console/api.ts';
 import { t } from './texts/language.ts';
 import { currentToken, keepToken } from './token.ts';
 
-export class SignInRequired extends Error {}
+/** A failure that may pass by itself, such as a rate limit. Queries are repeated after it. */
+export class Passing extends Error {}
+
+export class SignInRequired extends Passing {}
 
 /** The page's member did not answer. */
-export class Unreachable extends Error {}
+export class Unreachable extends Passing {}
+
+/** A write was sent, and may or may not have been applied. */
+export class OutcomeUnknown extends Error {}
+
+const NO_LEADER = 'etcdserver: no leader';
 
 interface PostOptions {
   readonly signal?: AbortSignal;
@@ -31,12 +39,22 @@ export async function post(
     headers,
     body,
     signal: signal ?? null,
-  }).catch((cause) => {
-    throw new Unreachable(t.disconnected, { cause });
-  });
+  }).catch((cause) => Promise.reject(unanswered(mode, cause)));
   if (response.ok) return response;
-  const { message = `HTTP ${response.status}` } = await response.json().catch(() => ({}));
-  throw response.status === 401 ? new SignInRequired(message) : new Error(message);
+  const { status } = response;
+  const { message }: { message?: string } = await response.json().catch(() => ({}));
+  // Only a proxy in front of the member fails without a message.
+  if (message === undefined) throw status >= 500 ? unanswered(mode) : new Error(`HTTP ${status}`);
+  if (status === 401) throw new SignInRequired(message);
+  if (mode === 'write' && (status === 503 || status === 504) && message !== NO_LEADER)
+    throw new OutcomeUnknown(t.outcomeUnknown(message));
+  throw status === 429 || status >= 500 ? new Passing(message) : new Error(message);
+}
+
+function unanswered(mode: PostOptions['mode'], cause?: unknown): Error {
+  return mode === 'write'
+    ? new OutcomeUnknown(t.outcomeUnknown(t.noAnswer), { cause })
+    : new Unreachable(t.disconnected, { cause });
 }
 
 export async function postJson<Answer>(
@@ -44,7 +62,8 @@ export async function postJson<Answer>(
   request: object,
   options?: PostOptions,
 ): Promise<Answer> {
-  return (await post(path, JSON.stringify(request), options)).json() as Promise<Answer>;
+  const response = await post(path, JSON.stringify(request), options);
+  return response.json().catch((cause) => Promise.reject(unanswered(options?.mode, cause)));
 }
 
 export function ask<Path extends keyof Api>(

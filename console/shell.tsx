@@ -2,12 +2,16 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { messageOf } from '../lib/base/message-of.ts';
 import type { Session } from '../server/console/api.ts';
 import { Banner, Banners } from './banners.tsx';
 import { showMoment } from './format.ts';
 import { keepUnsavedFor, unsaved } from './keys/unsaved.ts';
-import { Brand, IsOutageShown, Problem } from './parts/display.tsx';
+import type { Notice } from './member-notices.ts';
+import { Brand } from './parts/display.tsx';
 import { Icon } from './parts/icon.tsx';
+import { IsOutageShown } from './parts/loaded.tsx';
+import { Unreachable } from './requests.ts';
 import { useRoute } from './route.ts';
 import { t } from './texts/language.ts';
 import { signOutAllTabs } from './token.ts';
@@ -78,9 +82,8 @@ export function Shell({ session, error, oldSinceMs, children }: Props) {
           <span class={mayEdit ? 'badge bad' : 'badge info'}>
             {mayEdit ? t.readWrite : t.readOnly}
           </span>
-          {session.write.length === 0 ? (
-            <small>{t.mayOnlyRead}</small>
-          ) : (
+          {session.write.length === 0 && <small>{t.mayOnlyRead}</small>}
+          {(session.write.length > 0 || mayEdit || unsaved.size > 0) && (
             <label>
               <input type="checkbox" checked={mayEdit} onChange={() => setMayEdit(!mayEdit)} />{' '}
               {t.allowEditing}
@@ -88,16 +91,10 @@ export function Shell({ session, error, oldSinceMs, children }: Props) {
           )}
         </div>
         <IsOutageShown.Provider value={oldSinceMs !== undefined}>
-          <Problem error={error} />
           {oldSinceMs === undefined ? (
             <Banners session={session} />
           ) : (
-            <Banner
-              tone="bad"
-              title={t.noAnswerSince(showMoment(oldSinceMs))}
-              cause={t.noAnswerCause}
-              step={t.noAnswerStep}
-            />
+            <Banner {...oldDataNotice(oldSinceMs, error)} />
           )}
           <View params={params} session={session} mayEdit={mayEdit} />
         </IsOutageShown.Provider>
@@ -106,10 +103,19 @@ export function Shell({ session, error, oldSinceMs, children }: Props) {
   );
 }
 
+/** A member that refuses the page's requests, as at a user's rate limit, is not down. */
+function oldDataNotice(sinceMs: number, error: unknown): Notice {
+  const since = showMoment(sinceMs);
+  return error === undefined || error instanceof Unreachable
+    ? { tone: 'bad', title: t.noAnswerSince(since), cause: t.noAnswerCause, step: t.noAnswerStep }
+    : { tone: 'warn', title: t.refusedSince(since), cause: messageOf(error), step: t.refusedStep };
+}
+
 /** Loads the page again, so that nothing the user saw stays in it. */
-function signOut(): void {
+async function signOut(): Promise<void> {
   if (unsaved.size > 0 && !confirm(t.askSignOut)) return;
   unsaved.clear();
-  signOutAllTabs();
+  document.body.hidden = true;
+  if (!(await signOutAllTabs())) alert(t.tokenNotEnded);
   location.replace(location.pathname);
 }

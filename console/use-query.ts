@@ -2,8 +2,8 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import type { Api } from '../server/console/api.ts';
-import { POLL_OVERDUE_MS } from './limits.ts';
-import { ask } from './requests.ts';
+import { POLL_MS, POLL_OVERDUE_MS } from './limits.ts';
+import { ask, Passing } from './requests.ts';
 
 interface Outcome<Data> {
   /** Kept while the next response loads, and when a poll fails. */
@@ -20,7 +20,8 @@ export interface Query<Data> extends Outcome<Data> {
 
 /**
  * Loads whenever `inputs` differ as JSON, and again `pauseMs` after each answer while the tab is
- * visible. A request that is no longer wanted is aborted, which ends the member's work on it.
+ * visible. After a failure that may pass, it tries again. A request that is no longer wanted is
+ * aborted, which ends the member's work on it.
  */
 export function useQuery<Data>(
   inputs: unknown,
@@ -36,21 +37,23 @@ export function useQuery<Data>(
     let data: Data | undefined;
     let oldSinceMs: number | undefined;
     const markOld = (): void => {
-      if (!signal.aborted && data !== undefined) setOutcome((last) => ({ ...last, oldSinceMs }));
+      if (!signal.aborted && data !== undefined) setOutcome({ id, data, oldSinceMs });
     };
     const run = async (): Promise<void> => {
       // A hung member neither answers nor fails.
       const overdue = setTimeout(markOld, POLL_OVERDUE_MS);
+      let nextMs = pauseMs;
       try {
         data = await load(signal);
         oldSinceMs = Date.now();
         if (!signal.aborted) setOutcome({ id, data });
       } catch (error) {
         if (!signal.aborted) setOutcome({ id, data, error, oldSinceMs });
+        if (error instanceof Passing) nextMs ??= POLL_MS;
       }
       clearTimeout(overdue);
       // A hidden tab gets no frames.
-      if (pauseMs !== undefined) setTimeout(() => requestAnimationFrame(start), pauseMs);
+      if (nextMs !== undefined) setTimeout(() => requestAnimationFrame(start), nextMs);
     };
     const start = (): void => {
       if (!signal.aborted) void run();
@@ -59,6 +62,11 @@ export function useQuery<Data>(
     return () => controller.abort();
   }, [id, pauseMs]);
   return { ...outcome, isLoading: outcome.id !== id, reload: () => setRound((last) => last + 1) };
+}
+
+/** Without the answer to earlier inputs, where that would mislead. */
+export function settled<Data>(query: Query<Data>): Query<Data> {
+  return query.isLoading ? { isLoading: true, reload: query.reload } : query;
 }
 
 export function useApi<Path extends keyof Api>(

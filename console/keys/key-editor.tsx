@@ -44,8 +44,12 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
   const reader = useRef<() => Draft>(null);
   const key = opened?.key ?? parseKey(typedName);
   const { onSubmit, error } = useSubmit(async () => setDraft(reader.current?.()));
+  const isChanged = latest !== undefined && latest?.modRevision !== seen?.modRevision;
+  const replaced = isChanged ? latest : seen;
+  const hasLostLease = opened?.lease !== undefined && replaced?.lease === undefined;
+  const leaseWarning = hasLostLease && (replaced !== null || ttl === '') ? t.leaseLost : undefined;
   const save = async (value: Binary, signal: AbortSignal): Promise<void> => {
-    await (ttl === ''
+    await (seen !== null || ttl === ''
       ? putKey(key, value, seen, signal)
       : putExpiringKey(key, value, Number(ttl), signal));
     setParams({ key });
@@ -54,9 +58,8 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
   return (
     <>
       <form class="stack" onSubmit={onSubmit}>
-        {opened === null && (
-          <NewKeyFields name={typedName} ttl={ttl} onName={setTypedName} onTtl={setTtl} />
-        )}
+        {opened === null && <NameField name={typedName} onName={setTypedName} />}
+        {seen === null && <TtlField ttl={ttl} onTtl={setTtl} />}
         <ValueField
           name={key}
           original={opened?.value}
@@ -64,68 +67,97 @@ export function KeyEditor({ name, opened, latest, onDone }: Props) {
           onTyped={setText}
           reader={reader}
         />
-        <Problem error={error} isOfAction />
-        {latest !== undefined && latest?.modRevision !== seen?.modRevision && (
+        {isChanged && (
           <>
             <p role="status">{t.changedMeanwhile}</p>
             <ValueDiff before={seen?.value} after={latest?.value} />
-            <button type="button" onClick={() => setSeen(latest)}>
-              {t.allowOverwrite}
-            </button>
           </>
         )}
-        <div class="bar">
-          <button type="submit">{t.save}</button>
-          <button type="button" onClick={close}>
-            {t.cancel}
-          </button>
+        <div class="stack pinned">
+          <Problem error={error ?? leaseWarning} />
+          <div class="bar">
+            <button type="submit">{t.save}</button>
+            <button type="button" onClick={close}>
+              {t.cancel}
+            </button>
+            {isChanged && (
+              <button type="button" class="warn" onClick={() => setSeen(latest)}>
+                {t.allowOverwrite}
+              </button>
+            )}
+          </div>
         </div>
       </form>
       {draft && (
-        <Confirm
-          verb={draft.warning ? t.saveAnyway : t.save}
-          question={t.askSave(showKey(key))}
-          act={(_, closed) => save(draft.value, closed)}
+        <ConfirmSave
+          name={key}
+          before={seen?.value}
+          draft={draft}
+          leaseWarning={leaseWarning}
+          save={save}
           onClose={() => setDraft(undefined)}
-        >
-          <Problem error={draft.warning} />
-          {draft.value === seen?.value && <small>{t.sameValue}</small>}
-          <ValueDiff before={seen?.value} after={draft.value} />
-        </Confirm>
+        />
       )}
     </>
   );
 }
 
-interface NewKeyProps {
-  readonly name: string;
-  readonly ttl: string;
-  readonly onName: (typed: string) => void;
-  readonly onTtl: (typed: string) => void;
+interface SaveProps {
+  readonly name: Binary;
+  readonly before: Binary | undefined;
+  readonly draft: Draft;
+  readonly leaseWarning: string | undefined;
+  readonly save: (value: Binary, signal: AbortSignal) => Promise<void>;
+  readonly onClose: () => void;
 }
 
-function NewKeyFields({ name, ttl, onName, onTtl }: NewKeyProps): JSX.Element {
-  const first = useRef<HTMLInputElement>(null);
-  useLayoutEffect(() => first.current?.focus(), []);
+function ConfirmSave({ name, before, draft, leaseWarning, save, onClose }: SaveProps): JSX.Element {
   return (
-    <>
-      <Field label={t.key}>
-        <input
-          ref={first}
-          required
-          value={name}
-          onInput={(event) => onName(event.currentTarget.value)}
-        />
-      </Field>
-      <Field label={t.ttl}>
-        <input
-          type="number"
-          min={1}
-          placeholder={t.none}
-          defaultValue={ttl}
-          onInput={(event) => onTtl(event.currentTarget.value)}
-        />
-      </Field>
-    </>
+    <Confirm
+      verb={draft.warning || leaseWarning ? t.saveAnyway : t.save}
+      question={t.askSave(showKey(name))}
+      act={(_, closed) => save(draft.value, closed)}
+      onClose={onClose}
+    >
+      <Problem error={leaseWarning} />
+      <Problem error={draft.warning} />
+      {draft.value === before && <small>{t.sameValue}</small>}
+      <ValueDiff before={before} after={draft.value} />
+    </Confirm>
+  );
+}
+
+function NameField({
+  name,
+  onName,
+}: {
+  name: string;
+  onName: (typed: string) => void;
+}): JSX.Element {
+  const input = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => input.current?.focus(), []);
+  return (
+    <Field label={t.key}>
+      <input
+        ref={input}
+        required
+        value={name}
+        onInput={(event) => onName(event.currentTarget.value)}
+      />
+    </Field>
+  );
+}
+
+function TtlField({ ttl, onTtl }: { ttl: string; onTtl: (typed: string) => void }): JSX.Element {
+  return (
+    <Field label={t.ttl}>
+      <input
+        type="number"
+        min={1}
+        placeholder={t.none}
+        defaultValue={ttl}
+        onInput={(event) => onTtl(event.currentTarget.value)}
+      />
+    </Field>
   );
 }

@@ -5,7 +5,7 @@ import type { Binary, KeyRevision } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { type KeyValue, putKey, readKey } from '../gateway.ts';
 import { Confirm } from '../parts/confirm.tsx';
-import { Problem } from '../parts/display.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { ValueDiff } from '../parts/value-diff.tsx';
 import { ask } from '../requests.ts';
 import { t } from '../texts/language.ts';
@@ -24,14 +24,14 @@ export function KeyHistory(props: Props): JSX.Element {
   const { name, current, firstRevision } = props;
   const [upTo, setUpTo] = useState(LATEST);
   const [chosen, setChosen] = useState<KeyRevision>();
-  const { data, error } = useQuery([upTo, current?.modRevision, firstRevision], (signal) =>
+  const query = useQuery([upTo, current?.modRevision, firstRevision], (signal) =>
     ask('history', { key: name, upTo }, signal),
   );
-  const rows = data?.rows ?? [];
+  const rows = query.data?.rows ?? [];
   const selected = chosen ?? rows[0];
   return (
     <>
-      <Problem error={error} />
+      <Loaded query={query} />
       <ul class="revisions" aria-label={t.history}>
         {rows.map((row) => (
           <li key={row.revision}>
@@ -57,7 +57,7 @@ export function KeyHistory(props: Props): JSX.Element {
             {t.newest}
           </button>
         )}
-        {data?.hasMore && (
+        {query.data?.hasMore && (
           <button type="button" onClick={() => setUpTo((rows.at(-1)?.revision ?? 1) - 1)}>
             {t.older}
           </button>
@@ -78,14 +78,14 @@ function Revision({
 }: Props & { revision: number }): JSX.Element {
   // The key as it was at the click guards the write.
   const [replaced, setReplaced] = useState<KeyValue | null>();
-  const { data, error } = useQuery(null, async (signal) => {
+  const query = useQuery(null, async (signal) => {
     // A value written before the compaction is readable only at the compaction's revision.
     const read = (at: number): Promise<KeyValue | null> =>
       readKey(name, Math.max(at, firstRevision), signal);
     return { before: await read(revision - 1), after: await read(revision) };
   });
-  if (data === undefined) return <Problem error={error} />;
-  const { before, after } = data;
+  if (query.data === undefined) return <Loaded query={query} />;
+  const { before, after } = query.data;
   return (
     <>
       <ValueDiff before={before?.value} after={after?.value} />

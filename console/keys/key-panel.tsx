@@ -8,7 +8,8 @@ import { showLease, showSize } from '../format.ts';
 import { deleteKey, type KeyValue, readKey } from '../gateway.ts';
 import { POLL_MS } from '../limits.ts';
 import { Confirm } from '../parts/confirm.tsx';
-import { Facts, Problem } from '../parts/display.tsx';
+import { Facts } from '../parts/display.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { CopyButton, download } from '../parts/take-out.tsx';
 import { linkToChange } from '../route.ts';
 import { t } from '../texts/language.ts';
@@ -29,7 +30,8 @@ interface Props {
 
 export function KeyPanel({ name, revision, session, mayEdit }: Props) {
   const load = (signal: AbortSignal) => readKey(name, revision ?? 0, signal);
-  const { data, error, reload } = useQuery(revision, load, revision ? undefined : POLL_MS);
+  const query = useQuery(revision, load, revision ? undefined : POLL_MS);
+  const { data, reload } = query;
   // The key as it was at the click guards the change, whatever is loaded meanwhile.
   const [edited, setEdited] = useState(unsaved.get(name)?.opened ?? undefined);
   const [deleted, setDeleted] = useState<KeyValue>();
@@ -40,7 +42,8 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
     reload();
   };
   const isWritable = mayEdit && contains(session.write, name);
-  const isEditing = isWritable && edited !== undefined;
+  // The editor outlasts the permission, so that its text can still be copied.
+  const isEditing = mayEdit && edited !== undefined;
   return (
     <>
       <div class="bar">
@@ -62,7 +65,7 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
           </>
         )}
       </div>
-      <Problem error={error} />
+      <Loaded query={query} />
       {isEditing && <KeyEditor name={name} opened={edited} latest={data} onDone={finish} />}
       {!isEditing && isHistory && data !== undefined && (
         <KeyHistory

@@ -4,8 +4,8 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Binary, TreeRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { showNumber } from '../format.ts';
-import { Problem } from '../parts/display.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { t } from '../texts/language.ts';
 import { useQuery } from '../use-query.ts';
 import type { RowPages } from './row-pages.ts';
@@ -37,7 +37,7 @@ function useSelectedRow({ pages, selected }: Props, onFound: (row: number) => vo
 export function KeyTree(props: Props) {
   const { pages, onChoose, onScrolled } = props;
   const view = useWindow(pages.rowCount);
-  const error = usePages(pages, view.first);
+  const paging = usePages(pages, view.first);
   const [active, setActive] = useState(0);
   useEffect(() => onScrolled(view.first), [view.first]);
   useSelectedRow(props, (row) => {
@@ -60,7 +60,7 @@ export function KeyTree(props: Props) {
   };
   return (
     <>
-      <Problem error={error} />
+      <Loaded query={paging} />
       <div
         class="tree"
         role="tree"

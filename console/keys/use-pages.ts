@@ -1,13 +1,14 @@
 // Keeps the pages around the visible rows loaded, one request at a time.
 import { useEffect, useState } from 'preact/hooks';
 import { POLL_MS } from '../limits.ts';
+import type { Query } from '../use-query.ts';
 import type { RowPages } from './row-pages.ts';
 
 /**
- * Returns why the last page failed, while it is retried. A request is not aborted when the rows
+ * The result has the error of the last page, while that is retried. A request is not aborted when the rows
  * move on: that would close its connection, at every frame of a drag.
  */
-export function usePages(pages: RowPages, row: number): unknown {
+export function usePages(pages: RowPages, row: number): Query<RowPages> {
   const [last, setLast] = useState<{ error?: unknown }>({});
   const [page] = pages.missingNear(row);
   const isMissing = page !== undefined;
@@ -24,5 +25,6 @@ export function usePages(pages: RowPages, row: number): unknown {
     setTimeout(load, last.error === undefined ? 0 : POLL_MS);
     return () => controller.abort();
   }, [pages, isMissing, last]);
-  return isMissing ? last.error : undefined;
+  const error = isMissing ? last.error : undefined;
+  return { data: pages, error, isLoading: isMissing, reload: () => setLast({}) };
 }

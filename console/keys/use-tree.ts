@@ -18,9 +18,7 @@ export function useTree({ prefix = '', separator = '/', key = '' }: Params, sess
   const showLatest = (): void => setMoment({ wanted: session.revision, isLatest: true });
   const isSmall = (query.data?.rowCount ?? 0) <= FOLLOWED_ROWS_MAX;
   useEffect(() => {
-    if (query.isLoading) return;
-    if (query.error !== undefined) query.reload();
-    if (isSmall)
+    if (isSmall && !query.isLoading)
       setMoment((last) => (last.isLatest ? { ...last, wanted: session.revision } : last));
   }, [session]);
   useEffect(() => {

@@ -41,7 +41,7 @@ export function Confirm({ verb, question, act, onClose, children }: Props) {
             {children}
           </div>
         )}
-        <Problem error={error} isOfAction />
+        <Problem error={error} />
         {isBusy && <StillWaiting />}
         <div class="bar">
           <button type="button" onClick={close}>

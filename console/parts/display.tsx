@@ -1,10 +1,8 @@
 // Small components that only display data.
-import { type ComponentChildren, type Context, createContext } from 'preact';
-import { useContext } from 'preact/hooks';
+import type { ComponentChildren } from 'preact';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
-import { Unreachable } from '../requests.ts';
 import { linkTo } from '../route.ts';
 
 export function Brand() {
@@ -16,13 +14,9 @@ export function Brand() {
   );
 }
 
-/** True below the banner which says that the page's member does not answer. */
-export const IsOutageShown: Context<boolean> = createContext(false);
-
-/** A failed request. That of a user's action (`isOfAction`) is shown even beside that banner. */
-export function Problem({ error, isOfAction }: { error: unknown; isOfAction?: boolean }) {
-  const isRepeated = useContext(IsOutageShown) && error instanceof Unreachable && !isOfAction;
-  if (error === undefined || isRepeated) return null;
+/** Why an action failed. Queries use `Loaded`. */
+export function Problem({ error }: { error: unknown }) {
+  if (error === undefined) return null;
   return (
     <p class="problem bad" role="alert">
       {messageOf(error)}
@@ -49,10 +43,10 @@ interface TableProps {
   readonly empty: string;
   /** All columns but the first hold numbers. */
   readonly hasNumbers?: boolean;
-  readonly children: readonly ComponentChildren[] | undefined;
+  readonly children: readonly ComponentChildren[];
 }
 
-export function Table({ head, empty, hasNumbers, children = [] }: TableProps) {
+export function Table({ head, empty, hasNumbers, children }: TableProps) {
   if (children.length === 0) return <p class="empty">{empty}</p>;
   // On a narrow screen, the style sheet puts these names beside the cells.
   const style = Object.fromEntries(

@@ -8,12 +8,12 @@ import { parseKey, showKey } from '../binary.ts';
 import { showNumber, showSize } from '../format.ts';
 import { PREVIEW_KEYS_MAX } from '../limits.ts';
 import { Confirm } from '../parts/confirm.tsx';
-import { Problem } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { download } from '../parts/take-out.tsx';
 import { ValueDiff } from '../parts/value-diff.tsx';
 import { t } from '../texts/language.ts';
-import { type Query, useQuery } from '../use-query.ts';
+import { type Query, settled, useQuery } from '../use-query.ts';
 import {
   countKeys,
   deletable,
@@ -87,7 +87,7 @@ function Export({ revision, session, onClose, ...props }: DialogProps): JSX.Elem
     const pairs = await readKeys(counted, signal);
     return { ...counted, pairs, file: writeExport({ prefix, pairs }) };
   });
-  const data = settled(query);
+  const { data } = settled(query);
   const act = data?.count
     ? async () => download(`etcd-${typed}-${data.revision}.json`, data.file)
     : undefined;
@@ -111,7 +111,7 @@ function DeletePrefix({ session, onClose, onOutcome, ...props }: DialogProps): J
   const query = useQuery(prefix, (signal) =>
     countKeys(prefix === '' ? [] : deletable(session, prefix), 0, signal),
   );
-  const data = settled(query);
+  const { data } = settled(query);
   const act = data?.count
     ? async (_: FormData, closed: AbortSignal) => {
         const count = await deleteCounted(data, closed).finally(query.reload);
@@ -137,13 +137,13 @@ function Import({ session, onClose, onOutcome }: DialogProps): JSX.Element {
   const [chosen, setChosen] = useState<{ file?: File | undefined; round: number }>({ round: 0 });
   const [typed, setTyped] = useState<string>();
   const reading = useQuery(chosen.round, async () => chosen.file && readExport(chosen.file));
-  const file = settled(reading);
+  const file = settled(reading).data;
   const target = typed ?? showKey(file?.prefix ?? '');
   const plan = useQuery(
     [file && chosen.round, target],
     async (signal) => file && planImport(movedTo(parseKey(target), file), session, signal),
   );
-  const rows = settled(plan);
+  const rows = settled(plan).data;
   const [modified = [], created = [], unchanged = []] = ['modified', 'created', 'unchanged'].map(
     (kind) => rows?.filter((row) => row.kind === kind),
   );
@@ -181,11 +181,6 @@ function Import({ session, onClose, onOutcome }: DialogProps): JSX.Element {
   );
 }
 
-/** Never the answer to an earlier input, which must not be confirmed. */
-function settled<Data>({ data, isLoading }: Query<Data>): Data | undefined {
-  return isLoading ? undefined : data;
-}
-
 function PrefixField({
   label,
   value,
@@ -217,7 +212,7 @@ function Summary({
   query: Query<unknown>;
   text: string | undefined;
 }): JSX.Element {
-  if (!query.isLoading && query.error !== undefined) return <Problem error={query.error} />;
+  if (!query.isLoading && query.error !== undefined) return <Loaded query={query} />;
   return (
     <p role="status">
       <b>{query.isLoading ? t.loading : text}</b>

@@ -24,10 +24,17 @@ export const ENGLISH = {
   needsRoot: 'Changing users and roles needs the root role.',
   stillWaiting:
     'The member has not answered yet. If you cancel, it may still apply what was already sent.',
+  tokenNotEnded:
+    'You are signed out in this browser, but the member did not confirm it. A copy of your token may still work.',
+  noAnswer: 'the member did not answer',
+  outcomeUnknown: (reason: string) => `The change may have been saved: ${reason}.`,
   disconnected: 'The member cannot be reached.',
 
   // Several views
   loading: 'Loading…',
+  couldNotLoad: (reason: string) => `Could not load: ${reason}`,
+  retrying: 'Trying again…',
+  retry: 'Try again',
   none: 'None',
   cancel: 'Cancel',
   refresh: 'Refresh',
@@ -67,6 +74,9 @@ export const ENGLISH = {
   noAnswerSince: (time: string) => `No answer since ${time}: everything shown is from before then`,
   noAnswerCause: 'The member that serves this page is down, hung or cut off from you.',
   noAnswerStep: 'Open the console of another member.',
+  refusedSince: (time: string) => `Requests are refused: what is shown may be from ${time}`,
+  refusedStep:
+    'The page keeps trying. If your user is at a limit, slow down its other clients, or have an administrator raise the limit.',
   unknown: 'Unknown',
   degraded: 'Not all members are reachable',
   degradedStep: 'Start or replace them before you restart any other member.',
@@ -252,6 +262,9 @@ export const ENGLISH = {
   notBase64: 'The value is not valid base64.',
   keyExists: 'Nothing was written: the key already exists.',
   conflict: 'Nothing was written: the key has changed since you opened it.',
+  mayBeSaved:
+    'The key has changed, but your change may have been saved already. Check its history before you try again.',
+  leaseLost: 'The key has lost its lease. Saved without a time to live, it will never expire.',
   changedMeanwhile: 'This changed while you were editing:',
   notSaved: 'Not saved yet; allow editing at the latest revision to continue:',
   allowOverwrite: 'Allow overwriting this change',
@@ -348,6 +361,7 @@ export const ENGLISH = {
     `The load on this member in ${seconds} seconds; * marks a prefix that is busy as a whole`,
   noRequests: 'No requests at the moment.',
   byPort: 'Each connection by itself',
+  byLeases: 'Rank by leases',
   share: 'Share',
   historySizes: 'History by prefix',
   historySizesNote: 'Old revisions take space until they are compacted',
@@ -358,7 +372,6 @@ export const ENGLISH = {
   clientsNote: (seconds: number) => `The load on this member in ${seconds} seconds, for all keys`,
   countClients: 'Count',
   client: 'Client',
-  newLeases: 'New leases',
   memberTime: 'Time',
   measure: 'Measure',
   oldRevisions: 'Old revisions',

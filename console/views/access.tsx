@@ -5,17 +5,19 @@ import { LimitFacts, SetLimits } from '../access/account-limits.tsx';
 import { type Account, AddAccount, DeleteAccount, UserActions } from '../access/accounts.tsx';
 import { GrantPermission, Grants } from '../access/grants.tsx';
 import { describe } from '../access/ranges.ts';
-import { Problem, Table } from '../parts/display.tsx';
+import { Table } from '../parts/display.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { linkTo, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
 export function Access({ params, session, mayEdit: isSwitchedOn }: ViewProps) {
-  const { data, error, reload } = useApi('accounts', {});
+  const query = useApi('accounts', {});
+  const { data, reload } = query;
   const mayEdit = isSwitchedOn && session.isAdmin;
   const kind = params.role === undefined ? 'user' : 'role';
   const name = params[kind] ?? session.user;
-  const list = (listed: Account['kind'], names: readonly string[] = []) => (
+  const list = (listed: Account['kind'], names: readonly string[]) => (
     <ul>
       {names.map((one) => (
         <li key={one}>
@@ -34,15 +36,20 @@ export function Access({ params, session, mayEdit: isSwitchedOn }: ViewProps) {
     <>
       {session.user === '' && <p class="problem info">{t.authDisabled}</p>}
       {isSwitchedOn && !mayEdit && <p class="problem info">{t.needsRoot}</p>}
-      <Problem error={error} />
       <div class="split">
         <div class="card">
-          <h2>{t.users}</h2>
-          {list('user', data?.users)}
-          {mayEdit && <AddAccount kind="user" onDone={reload} />}
-          <h2>{t.roles}</h2>
-          {list('role', data?.roles)}
-          {mayEdit && <AddAccount kind="role" onDone={reload} />}
+          <Loaded query={query}>
+            {({ users, roles }) => (
+              <>
+                <h2>{t.users}</h2>
+                {list('user', users)}
+                {mayEdit && <AddAccount kind="user" onDone={reload} />}
+                <h2>{t.roles}</h2>
+                {list('role', roles)}
+                {mayEdit && <AddAccount kind="role" onDone={reload} />}
+              </>
+            )}
+          </Loaded>
         </div>
         <section class="card" aria-label={t.details} tabIndex={0}>
           {name ? (
@@ -79,8 +86,9 @@ function Details({
   isAuthEnabled,
   onDeleted,
 }: DetailProps): JSX.Element {
-  const { data, error, reload } = useApi(kind, { name });
-  if (data === undefined) return <Problem error={error} />;
+  const query = useApi(kind, { name });
+  const { data, reload } = query;
+  if (data === undefined) return <Loaded query={query} />;
   const isUser = 'roles' in data;
   const isRoot = isUser ? data.roles.includes('root') : name === 'root';
   const editsGrants = mayEdit && !isUser && !isRoot;

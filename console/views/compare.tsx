@@ -3,12 +3,12 @@ import { useState } from 'preact/hooks';
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { readKey } from '../gateway.ts';
-import { Problem } from '../parts/display.tsx';
 import { ParamField, RevisionField } from '../parts/fields.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { ValueDiff } from '../parts/value-diff.tsx';
 import { linkTo, setParams, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
-import { useApi, useQuery } from '../use-query.ts';
+import { settled, useApi, useQuery } from '../use-query.ts';
 
 const TONES = { created: 'good', modified: 'info', deleted: 'bad' };
 
@@ -17,7 +17,7 @@ export function Compare({ params, session }: ViewProps) {
   const { prefix = '' } = params;
   const from = Number(params.from ?? opened.firstRevision);
   const to = Number(params.to ?? opened.revision);
-  const { data, error, isLoading } = useApi('changes', { prefix, from, to });
+  const query = settled(useApi('changes', { prefix, from, to }));
   const bounds = { min: session.firstRevision, max: session.revision };
   return (
     <>
@@ -36,29 +36,33 @@ export function Compare({ params, session }: ViewProps) {
           onChange={(value) => setParams({ to: `${value}` })}
         />
       </div>
-      <Problem error={error} />
       <div class="split">
         <div class="card">
-          <ul>
-            {data?.rows.map(({ key, kind }) => (
-              <li key={key}>
-                <a
-                  class="choice"
-                  href={linkTo('compare', { ...params, key })}
-                  aria-current={key === params.key}
-                >
-                  <code class="grow">{showKey(key)}</code>
-                  <span class={`badge ${TONES[kind]}`}>{t[kind]}</span>
-                </a>
-              </li>
-            ))}
-          </ul>
-          {isLoading && <small>{t.loading}</small>}
-          {data?.rows.length === 0 && <p class="empty">{t.noChanges}</p>}
-          {data?.hasMore && <small>{t.hasMore}</small>}
+          <Loaded query={query}>
+            {({ rows, hasMore }) => (
+              <>
+                <ul>
+                  {rows.map(({ key, kind }) => (
+                    <li key={key}>
+                      <a
+                        class="choice"
+                        href={linkTo('compare', { ...params, key })}
+                        aria-current={key === params.key}
+                      >
+                        <code class="grow">{showKey(key)}</code>
+                        <span class={`badge ${TONES[kind]}`}>{t[kind]}</span>
+                      </a>
+                    </li>
+                  ))}
+                </ul>
+                {rows.length === 0 && <p class="empty">{t.noChanges}</p>}
+                {hasMore && <small>{t.hasMore}</small>}
+              </>
+            )}
+          </Loaded>
         </div>
         <section class="card" aria-label={t.details} tabIndex={0}>
-          {params.key && data ? (
+          {params.key ? (
             <KeyDiff name={params.key} revisions={[from, to]} />
           ) : (
             <p class="empty">{t.selectKey}</p>
@@ -70,14 +74,15 @@ export function Compare({ params, session }: ViewProps) {
 }
 
 function KeyDiff({ name, revisions }: { name: Binary; revisions: readonly number[] }) {
-  const { data, error, isLoading } = useQuery([name, revisions], (signal) =>
+  const query = useQuery([name, revisions], (signal) =>
     Promise.all(revisions.map((revision) => readKey(name, revision, signal))),
   );
   return (
     <>
       <h2>{showKey(name)}</h2>
-      <Problem error={error} />
-      {data && !isLoading && <ValueDiff before={data[0]?.value} after={data[1]?.value} />}
+      <Loaded query={settled(query)}>
+        {([before, after]) => <ValueDiff before={before?.value} after={after?.value} />}
+      </Loaded>
     </>
   );
 }

@@ -8,8 +8,9 @@ import { KeyPanel } from '../keys/key-panel.tsx';
 import { KeyTree } from '../keys/key-tree.tsx';
 import { NEW_KEY, unsaved } from '../keys/unsaved.ts';
 import { useTree } from '../keys/use-tree.ts';
-import { KeyLink, Problem } from '../parts/display.tsx';
+import { KeyLink } from '../parts/display.tsx';
 import { ParamField, RevisionField } from '../parts/fields.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { PrefixActions } from '../prefix/prefix-actions.tsx';
 import { setParams, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
@@ -67,7 +68,6 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
           />
         </div>
       </div>
-      <Problem error={tree.query.error} />
       <UnsavedNote shown={isWritable ? (isCreating ? NEW_KEY : key) : undefined} />
       <div class="split">
         <TreeCard tree={tree} seesAll={session.isAdmin} selected={key} onChoose={choose} />
@@ -105,23 +105,28 @@ interface CardProps {
 }
 
 function TreeCard({ tree: { query, isLatest, onScrolled }, seesAll, ...rest }: CardProps) {
-  const { data: pages, isLoading } = query;
   return (
     <div class="card">
-      {pages?.rowCount ? (
-        <KeyTree
-          key={pages.tree.prefix}
-          pages={pages}
-          isLatest={isLatest}
-          onScrolled={onScrolled}
-          {...rest}
-        />
-      ) : (
-        <p class="empty">{pages && (seesAll ? t.noKeys : t.noReadableKeys)}</p>
-      )}
-      <small>
-        {pages && t.rowCount(showNumber(pages.rowCount))} {isLoading && t.loading}
-      </small>
+      <Loaded query={query}>
+        {(pages) => (
+          <>
+            {pages.rowCount > 0 ? (
+              <KeyTree
+                key={pages.tree.prefix}
+                pages={pages}
+                isLatest={isLatest}
+                onScrolled={onScrolled}
+                {...rest}
+              />
+            ) : (
+              <p class="empty">{seesAll ? t.noKeys : t.noReadableKeys}</p>
+            )}
+            <small>
+              {t.rowCount(showNumber(pages.rowCount))} {query.isLoading && t.loading}
+            </small>
+          </>
+        )}
+      </Loaded>
     </div>
   );
 }

@@ -5,27 +5,54 @@ import { showLease, showNumber } from '../format.ts';
 import { revokeLease } from '../gateway.ts';
 import { POLL_MS } from '../limits.ts';
 import { Confirm } from '../parts/confirm.tsx';
-import { KeyLink, Problem, Share, Table } from '../parts/display.tsx';
+import { KeyLink, Share, Table } from '../parts/display.tsx';
 import { ParamField } from '../parts/fields.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import type { ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
-import { useApi } from '../use-query.ts';
+import { settled, useApi } from '../use-query.ts';
 
 export function Leases({ params: { prefix = '' }, session, mayEdit }: ViewProps) {
-  // Only the leader knows the remaining times.
   const hasLeader = session.health.leaderlessSinceMs === undefined;
-  const list = useApi('leases', { prefix });
-  const leases = list.data?.rows ?? [];
-  const times = useApi(
-    'lease-times',
-    { ids: hasLeader ? leases.map(({ id }) => id) : [] },
-    POLL_MS,
+  const list = settled(useApi('leases', { prefix }));
+  return (
+    <>
+      <div class="bar">
+        <ParamField name="prefix" value={prefix} />
+        <button type="button" onClick={list.reload}>
+          {t.refresh}
+        </button>
+      </div>
+      <div class="card">
+        <Loaded query={list}>
+          {({ rows, hasMore }) => (
+            <>
+              <LeaseTable leases={rows} hasLeader={hasLeader} mayEdit={mayEdit} />
+              {hasMore && <small>{t.hasMore}</small>}
+            </>
+          )}
+        </Loaded>
+      </div>
+    </>
   );
+}
+
+interface TableProps {
+  readonly leases: readonly LeaseRow[];
+  /** Only the leader knows the remaining times. */
+  readonly hasLeader: boolean;
+  readonly mayEdit: boolean;
+}
+
+function LeaseTable({ leases, hasLeader, mayEdit }: TableProps) {
+  const ids = hasLeader ? leases.map(({ id }) => id) : [];
+  const times = settled(useApi('lease-times', { ids }, POLL_MS));
   const [revoked, setRevoked] = useState<string>();
   const head = [t.lease, t.remaining, t.keys, ...(mayEdit ? [t.actions] : [])];
   const rows = leases.flatMap((lease) => {
     const time = times.data?.find(({ id }) => id === lease.id);
-    if (time === undefined && hasLeader) return [];
+    const hasEnded = hasLeader && times.data !== undefined && time === undefined;
+    if (hasEnded) return [];
     return (
       <tr key={lease.id}>
         <Cells {...lease} time={time} />
@@ -41,24 +68,15 @@ export function Leases({ params: { prefix = '' }, session, mayEdit }: ViewProps)
   });
   return (
     <>
-      <div class="bar">
-        <ParamField name="prefix" value={prefix} />
-        <button type="button" onClick={list.reload}>
-          {t.refresh}
-        </button>
-      </div>
-      <Problem error={list.error ?? times.error} />
-      <div class="card">
-        <Table head={head} empty={list.isLoading || times.isLoading ? t.loading : t.noLeases}>
-          {rows}
-        </Table>
-        {list.data?.hasMore && <small>{t.hasMore}</small>}
-      </div>
+      <Loaded query={times} />
+      <Table head={head} empty={t.noLeases}>
+        {rows}
+      </Table>
       {revoked && (
         <Confirm
           verb={t.revoke}
           question={t.askRevoke(showLease(revoked))}
-          act={() => revokeLease(revoked).then(times.reload)}
+          act={() => revokeLease(revoked)}
           onClose={() => setRevoked(undefined)}
         />
       )}

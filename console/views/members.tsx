@@ -1,21 +1,25 @@
 // The view of the cluster and its members, as seen by the member that serves the page.
-import type { MemberRow, MemberStatus } from '../../server/console/api.ts';
+import type { Cluster, MemberRow, MemberStatus } from '../../server/console/api.ts';
 import { toleranceOf, troubleOf } from '../../server/console/verdict.ts';
 import { showMoment, showMs, showNumber, showQuota } from '../format.ts';
 import { POLL_MS, REPAIR_SHOWN_MS } from '../limits.ts';
 import { diskTrouble } from '../member-notices.ts';
-import { Facts, Problem, Share, Table } from '../parts/display.tsx';
+import { Facts, Share, Table } from '../parts/display.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
 export function Members() {
-  const { data, error, oldSinceMs } = useApi('members', {}, POLL_MS);
-  if (data === undefined) return <Problem error={error} />;
+  const query = useApi('members', {}, POLL_MS);
+  const isOld = query.oldSinceMs !== undefined;
+  return <Loaded query={query}>{(data) => <Overview data={data} isOld={isOld} />}</Loaded>;
+}
+
+function Overview({ data, isOld }: { data: Cluster; isOld: boolean }) {
   const { commitIndex } = data;
   const members = data.members.toSorted((a, b) => a.name.localeCompare(b.name));
   const leader = members.find(({ role }) => role === 'leader');
   const { spare, healthy, voters } = toleranceOf(members);
-  const isOld = oldSinceMs !== undefined;
   const verdicts = {
     [t.spare]: spare === 0 && voters > 1 ? <span class="badge bad">0</span> : spare,
     [t.healthyVoters]: `${healthy} / ${voters}`,
@@ -33,7 +37,6 @@ export function Members() {
   const head = [t.member, t.role, t.status, t.lag, t.version, t.sizeOfQuota, t.roundTrip];
   return (
     <>
-      <Problem error={error} />
       <div class="card figure">
         <Facts facts={facts} />
       </div>

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import type { MetricPoint } from '../../server/console/api.ts';
 import { showMs, showNumber, showQuota, showSize, showTime } from '../format.ts';
 import { METRICS_POLL_MS } from '../limits.ts';
-import { Problem } from '../parts/display.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
@@ -35,26 +35,29 @@ interface ChartProps {
 }
 
 export function Metrics(): JSX.Element {
-  const { data = [], error } = useApi('metric-history', {}, METRICS_POLL_MS);
+  const query = useApi('metric-history', {}, METRICS_POLL_MS);
   const [pointed, setPointed] = useState<MetricPoint>();
   return (
-    <>
-      <Problem error={error} />
-      <small>{data.length > 0 ? t.chartsNote : t.loading}</small>
-      <div class="tiles">
-        {data.length > 0 &&
-          CHARTS.map(([name, show]) => (
-            <Chart
-              key={name}
-              name={name}
-              show={show}
-              points={data}
-              pointed={pointed}
-              onPoint={setPointed}
-            />
-          ))}
-      </div>
-    </>
+    <Loaded query={query}>
+      {(data) => (
+        <>
+          <small>{data.length > 0 ? t.chartsNote : t.loading}</small>
+          <div class="tiles">
+            {data.length > 0 &&
+              CHARTS.map(([name, show]) => (
+                <Chart
+                  key={name}
+                  name={name}
+                  show={show}
+                  points={data}
+                  pointed={pointed}
+                  onPoint={setPointed}
+                />
+              ))}
+          </div>
+        </>
+      )}
+    </Loaded>
   );
 }
 

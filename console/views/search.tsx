@@ -5,8 +5,9 @@ import type { SearchQuery, SearchResult } from '../../server/console/api.ts';
 import { SEARCH_HITS_MAX } from '../../server/console/limits.ts';
 import { maybeText, parseKey, showKey } from '../binary.ts';
 import { showNumber } from '../format.ts';
-import { KeyLink, Problem, Table } from '../parts/display.tsx';
+import { KeyLink, Table } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { ask } from '../requests.ts';
 import { setParams, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
@@ -77,10 +78,8 @@ function Results({
 }): JSX.Element {
   const [from, setFrom] = useState('');
   const [progress, setProgress] = useState<SearchResult>();
-  const { data, error, isLoading } = useQuery(from, (signal) =>
-    searchPage({ ...query, from }, setProgress, signal),
-  );
-  if (isLoading) {
+  const page = useQuery(from, (signal) => searchPage({ ...query, from }, setProgress, signal));
+  if (page.isLoading) {
     return (
       <div class="bar">
         <progress
@@ -102,8 +101,8 @@ function Results({
       </div>
     );
   }
-  if (data === undefined) return <Problem error={error} />;
-  const { hits, keyCount, next } = data;
+  if (page.data === undefined) return <Loaded query={page} />;
+  const { hits, keyCount, next } = page.data;
   return (
     <>
       <div class="bar">

@@ -4,20 +4,24 @@ import type { TenantUsage } from '../../server/console/api.ts';
 import { Quotas } from '../access/quotas.tsx';
 import { showNumber, showSize } from '../format.ts';
 import { POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
-import { Problem, Table } from '../parts/display.tsx';
+import { Table } from '../parts/display.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
 export function TenantCards({ mayEdit }: { mayEdit: boolean }) {
-  const { data, error, reload } = useApi('tenants', {}, POLL_MS);
+  const query = useApi('tenants', {}, POLL_MS);
   return (
-    <>
-      <Problem error={error} />
-      {data !== undefined && data.users.length > 0 && <Users users={data.users} />}
-      {data !== undefined && (mayEdit || data.quotas.length > 0) && (
-        <Quotas quotas={data.quotas} mayEdit={mayEdit} onDone={reload} />
+    <Loaded query={query}>
+      {({ users, quotas }) => (
+        <>
+          {users.length > 0 && <Users users={users} />}
+          {(mayEdit || quotas.length > 0) && (
+            <Quotas quotas={quotas} mayEdit={mayEdit} onDone={query.reload} />
+          )}
+        </>
       )}
-    </>
+    </Loaded>
   );
 }
 

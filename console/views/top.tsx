@@ -7,11 +7,12 @@ import type { Binary, HistoryRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { showMs, showNumber, showSize } from '../format.ts';
 import { CLIENT_COUNT_MS, HOT_COUNT_MS, POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
-import { KeyLink, Problem, Share, Table } from '../parts/display.tsx';
+import { KeyLink, Share, Table } from '../parts/display.tsx';
 import { ParamField } from '../parts/fields.tsx';
+import { Loaded } from '../parts/loaded.tsx';
 import { linkTo, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
-import { useApi } from '../use-query.ts';
+import { settled, useApi } from '../use-query.ts';
 import { TenantCards } from './tenants.tsx';
 
 interface Level {
@@ -49,76 +50,77 @@ export function Top({ session, mayEdit, params: { prefix = '', separator = '/' }
 }
 
 function HotKeys({ prefix, separator }: Level) {
-  const query = { prefix, durationMs: HOT_COUNT_MS, limit: TOP_ROWS_MAX };
-  const { data, error } = useApi('hot-keys', query, POLL_MS);
+  const request = { prefix, durationMs: HOT_COUNT_MS, limit: TOP_ROWS_MAX };
+  const query = useApi('hot-keys', request, POLL_MS);
   return (
     <section class="card" aria-label={t.hotKeys}>
       <div class="bar">
         <h2 class="grow">{t.hotKeys}</h2>
         <small>{t.hotKeysNote(HOT_COUNT_MS / 1000)}</small>
       </div>
-      <Problem error={error} />
-      <Table
-        head={[t.key, t.requests, t.received, t.sent, t.memberTime, t.share]}
-        empty={data ? t.noRequests : t.loading}
-        hasNumbers
-      >
-        {data?.rows.map((row) => (
-          <tr key={`${row.isPrefix} ${row.key}`}>
-            <td>
-              {row.isPrefix ? (
-                <a href={linkTo('top', { prefix: row.key, separator })}>
-                  <code>{showKey(row.key)}</code>*
-                </a>
-              ) : (
-                <KeyLink name={row.key} />
-              )}
-            </td>
-            <td>{showNumber(row.requests)}</td>
-            <td>{showSize(row.receivedBytes)}</td>
-            <td>{showSize(row.sentBytes)}</td>
-            <td>{showMs(row.timeUs / 1000)}</td>
-            <td>
-              <Share part={row.timeUs} whole={data.timeUs || 1} />
-            </td>
-          </tr>
-        ))}
-      </Table>
+      <Loaded query={query}>
+        {(data) => (
+          <Table
+            head={[t.key, t.requests, t.received, t.sent, t.memberTime, t.share]}
+            empty={t.noRequests}
+            hasNumbers
+          >
+            {data.rows.map((row) => (
+              <tr key={`${row.isPrefix} ${row.key}`}>
+                <td>
+                  {row.isPrefix ? (
+                    <a href={linkTo('top', { prefix: row.key, separator })}>
+                      <code>{showKey(row.key)}</code>*
+                    </a>
+                  ) : (
+                    <KeyLink name={row.key} />
+                  )}
+                </td>
+                <td>{showNumber(row.requests)}</td>
+                <td>{showSize(row.receivedBytes)}</td>
+                <td>{showSize(row.sentBytes)}</td>
+                <td>{showMs(row.timeUs / 1000)}</td>
+                <td>
+                  <Share part={row.timeUs} whole={data.timeUs || 1} />
+                </td>
+              </tr>
+            ))}
+          </Table>
+        )}
+      </Loaded>
     </section>
   );
 }
 
 function Sizes({ prefix, separator }: Level) {
-  const query = { prefix, separator, depth: 1, limit: TOP_ROWS_MAX };
-  const { data, error, isLoading, reload } = useApi('sizes', query);
+  const query = settled(useApi('sizes', { prefix, separator, depth: 1, limit: TOP_ROWS_MAX }));
   return (
     <section class="card" aria-label={t.sizes}>
       <div class="bar">
         <h2 class="grow">{t.sizes}</h2>
-        {data && <small>{isLoading ? t.loading : t.sizesNote(showSize(data.sizeBytes))}</small>}
-        <button type="button" onClick={reload}>
+        {query.data && <small>{t.sizesNote(showSize(query.data.sizeBytes))}</small>}
+        <button type="button" onClick={query.reload}>
           {t.refresh}
         </button>
       </div>
-      <Problem error={error} />
-      <Table
-        head={[t.prefix, t.keys, t.size, t.share]}
-        empty={isLoading ? t.loading : t.noKeys}
-        hasNumbers
-      >
-        {data?.prefixes.map((row) => (
-          <tr key={row.prefix}>
-            <td>
-              <GroupLink name={row.prefix} prefix={prefix} separator={separator} />
-            </td>
-            <td>{showNumber(row.keyCount)}</td>
-            <td>{showSize(row.sizeBytes)}</td>
-            <td>
-              <Share part={row.sizeBytes} whole={data.sizeBytes} />
-            </td>
-          </tr>
-        ))}
-      </Table>
+      <Loaded query={query}>
+        {(data) => (
+          <Table head={[t.prefix, t.keys, t.size, t.share]} empty={t.noKeys} hasNumbers>
+            {data.prefixes.map((row) => (
+              <tr key={row.prefix}>
+                <td>
+                  <GroupLink name={row.prefix} prefix={prefix} separator={separator} />
+                </td>
+                <td>{showNumber(row.keyCount)}</td>
+                <td>{showSize(row.sizeBytes)}</td>
+                <td>
+                  <Share part={row.sizeBytes} whole={data.sizeBytes} />
+                </td>
+              </tr>
+            ))}
+          </Table>
+        )}
+      </Loaded>
     </section>
   );
 }
@@ -160,69 +162,71 @@ function OnRequest({ title, note, action, children }: OnRequestProps) {
 function Clients() {
   // A client that connects anew for each request stands out only in the sum of its host.
   const [byPort, setByPort] = useState(true);
-  const { error, isLoading, ...query } = useApi('clients', {
-    durationMs: CLIENT_COUNT_MS,
-    limit: TOP_ROWS_MAX,
-    sortBy: 'time',
-    byPort,
-  });
-  const data = isLoading ? undefined : query.data;
+  const [byLeases, setByLeases] = useState(false);
+  const sortBy = byLeases ? 'leases' : 'time';
+  const request = { durationMs: CLIENT_COUNT_MS, limit: TOP_ROWS_MAX, sortBy, byPort } as const;
+  const query = settled(useApi('clients', request));
   const head = [
     t.client,
     t.requests,
     t.received,
     t.sent,
     t.watchers,
-    t.newLeases,
+    t.leases,
     t.memberTime,
     t.share,
   ];
   return (
     <>
-      <label class="check">
-        <input type="checkbox" checked={byPort} onChange={() => setByPort(!byPort)} /> {t.byPort}
-      </label>
-      <Problem error={error} />
-      <Table head={head} empty={isLoading ? t.loading : t.noRequests} hasNumbers>
-        {data?.clients.map((row) => {
-          const names = [row.address, row.certificate, row.user];
-          return (
-            <tr key={JSON.stringify(names)}>
-              <td>
-                <code>{escapeControls(names.filter((name) => name !== '').join(' · '))}</code>
-              </td>
-              <td>{showNumber(row.requests)}</td>
-              <td>{showSize(row.receivedBytes)}</td>
-              <td>{showSize(row.sentBytes)}</td>
-              <td>{showNumber(row.watchers)}</td>
-              <td>{showNumber(row.leases)}</td>
-              <td>{showMs(row.timeUs / 1000)}</td>
-              <td>
-                <Share part={row.timeUs} whole={data.timeUs || 1} />
-              </td>
-            </tr>
-          );
-        })}
-      </Table>
+      <div class="bar">
+        <label class="check">
+          <input type="checkbox" checked={byPort} onChange={() => setByPort(!byPort)} /> {t.byPort}
+        </label>
+        <label class="check">
+          <input type="checkbox" checked={byLeases} onChange={() => setByLeases(!byLeases)} />{' '}
+          {t.byLeases}
+        </label>
+      </div>
+      <Loaded query={query}>
+        {(data) => (
+          <Table head={head} empty={t.noRequests} hasNumbers>
+            {data.clients.map((row) => {
+              const names = [row.address, row.certificate, row.user];
+              return (
+                <tr key={JSON.stringify(names)}>
+                  <td>
+                    <code>{escapeControls(names.filter((name) => name !== '').join(' · '))}</code>
+                  </td>
+                  <td>{showNumber(row.requests)}</td>
+                  <td>{showSize(row.receivedBytes)}</td>
+                  <td>{showSize(row.sentBytes)}</td>
+                  <td>{showNumber(row.watchers)}</td>
+                  <td>{showNumber(row.leases)}</td>
+                  <td>{showMs(row.timeUs / 1000)}</td>
+                  <td>
+                    <Share part={row.timeUs} whole={data.timeUs || 1} />
+                  </td>
+                </tr>
+              );
+            })}
+          </Table>
+        )}
+      </Loaded>
     </>
   );
 }
 
 function History(level: Level) {
-  const { data, error, isLoading } = useApi('history-sizes', {
+  const query = useApi('history-sizes', {
     ...level,
     depth: 1,
     limit: TOP_ROWS_MAX,
     sortBy: 'bytes',
   });
-  const table = (title: string, rows: readonly HistoryRow[] | undefined, separator: Binary) => (
-    <Table
-      head={[title, t.oldRevisions, t.size, t.share]}
-      empty={isLoading ? t.loading : t.noHistory}
-      hasNumbers
-    >
+  const table = (title: string, rows: readonly HistoryRow[], separator: Binary) => (
+    <Table head={[title, t.oldRevisions, t.size, t.share]} empty={t.noHistory} hasNumbers>
       {rows
-        ?.filter((row) => row.revisions > 0)
+        .filter((row) => row.revisions > 0)
         .map((row) => (
           <tr key={row.name}>
             <td>
@@ -231,18 +235,21 @@ function History(level: Level) {
             <td>{showNumber(row.revisions)}</td>
             <td>{showSize(row.historyBytes)}</td>
             <td>
-              <Share part={row.historyBytes} whole={data?.historyBytes || 1} />
+              <Share part={row.historyBytes} whole={query.data?.historyBytes || 1} />
             </td>
           </tr>
         ))}
     </Table>
   );
   return (
-    <>
-      <Problem error={error} />
-      {data && <p>{t.historyTotal(showSize(data.historyBytes), showSize(data.sizeBytes))}</p>}
-      {table(t.prefix, data?.prefixes, level.separator)}
-      {data?.keys[0] && table(t.rewrittenKey, data.keys, '')}
-    </>
+    <Loaded query={query}>
+      {({ historyBytes, sizeBytes, prefixes, keys }) => (
+        <>
+          <p>{t.historyTotal(showSize(historyBytes), showSize(sizeBytes))}</p>
+          {table(t.prefix, prefixes, level.separator)}
+          {keys.length > 0 && table(t.rewrittenKey, keys, '')}
+        </>
+      )}
+    </Loaded>
   );
 }

@@ -1,6 +1,6 @@
 // Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
 // members by roles and labels, and axe audits each view. A failure names the step.
-// `npm run test:slow -- console [views] [daily] [edges] [sessions] [tenants] [outage] [disks] [tls] [scroll] [origins]`
+// `npm run test:slow -- console [views] [daily] [edges] [sessions] [failures] [tenants] [outage] [disks] [tls] [scroll] [origins]`
 // `--screenshots` retakes the manual's pictures. CHROMIUM_BIN names the browser.
 
 import { chromium } from 'playwright-core';
@@ -9,6 +9,7 @@ import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';
 import { DAILY_STEPS } from './daily-steps.ts';
 import { DISK_SETTING, DISK_STEPS } from './disk-steps.ts';
 import { EDGE_STEPS } from './edge-steps.ts';
+import { FAILURE_STEPS } from './failure-steps.ts';
 import { checkOrigins, FOREIGN_NAME } from './origin-steps.ts';
 import { OUTAGE_SETTING, OUTAGE_STEPS } from './outage-steps.ts';
 import { SCROLL_SETTING, SCROLL_STEPS } from './scroll-steps.ts';
@@ -22,6 +23,7 @@ const STORIES = [
   ['daily', { memberCount: 1 }, DAILY_STEPS],
   ['edges', { memberCount: 1 }, EDGE_STEPS],
   ['sessions', { memberCount: 1 }, SESSION_STEPS],
+  ['failures', { memberCount: 1 }, FAILURE_STEPS],
   ['tenants', { memberCount: 1 }, TENANT_STEPS],
   ['outage', OUTAGE_SETTING, OUTAGE_STEPS],
   ['disks', DISK_SETTING, DISK_STEPS],

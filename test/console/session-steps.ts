@@ -101,6 +101,9 @@ export const SESSION_STEPS: Steps = {
     await watching.getByRole('status').getByText('Watching').waitFor();
     strictEqual(await watcherCount(endpoint), 1);
     await type(editing, 'elsewhere');
+    const tokens = await Promise.all(
+      [page, watching, editing, away].map((one) => one.evaluate<string>('sessionStorage.token')),
+    );
     await away.goto('about:blank');
     await type(page, 'here');
     page.once('dialog', (dialog) => dialog.dismiss());
@@ -117,6 +120,13 @@ export const SESSION_STEPS: Steps = {
       'the watch has ended',
       async () => (await watcherCount(endpoint)) === 0 || undefined,
     );
+    for (const authorization of tokens) {
+      const request = { method: 'POST', headers: { 'x-etcd-console': 'read', authorization } };
+      await until(
+        'the token is refused',
+        async () => (await fetch(`${url}/api/session`, request)).status === 401 || undefined,
+      );
+    }
     await signIn(editing, 'ada');
     await seeTyped(editing, 'elsewhere');
   },
