@@ -57,7 +57,7 @@ export const FAILURE_STEPS: Steps = {
     const tabs = new Map<string, Page>();
     for (const hash of Object.keys(views)) {
       const tab = await page.context().newPage();
-      await tab.goto(`${url}/#watch`);
+      await tab.goto(`${url}/#search`);
       await tab.getByRole('navigation').waitFor();
       tabs.set(hash, tab);
     }
