@@ -19,9 +19,7 @@ function createShared(): Shared {
 
 /** Calls `listener` at the abort, or now if that is past. Returns the function that removes it. */
 export function whenAborted(signal: AbortSignal, listener: () => void): () => void {
-  const shared = sharedOf.get(signal) ?? createShared();
-  sharedOf.set(signal, shared);
-  const { listeners, callAll } = shared;
+  const { listeners, callAll } = sharedOf.getOrInsertComputed(signal, createShared);
   listeners.add(listener);
   if (signal.aborted) listener();
   else if (listeners.size === 1) signal.addEventListener('abort', callAll);

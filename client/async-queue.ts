@@ -4,12 +4,7 @@
 export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
   readonly #onTaken: (value: Value) => void;
   readonly #values: Value[];
-  #waiting:
-    | {
-        readonly resolve: (result: IteratorResult<Value, undefined>) => void;
-        readonly reject: (error: unknown) => void;
-      }
-    | undefined;
+  #waiting: PromiseWithResolvers<IteratorResult<Value, undefined>> | undefined;
   #ended: boolean;
   #error: unknown;
 
@@ -64,9 +59,8 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
     if (this.#waiting !== undefined) {
       return Promise.reject(new Error('only one consumer may wait for a queue'));
     }
-    return new Promise((resolve, reject) => {
-      this.#waiting = { resolve, reject };
-    });
+    this.#waiting = Promise.withResolvers();
+    return this.#waiting.promise;
   }
 
   /** The error is thrown only once, from the next call of `next`. */

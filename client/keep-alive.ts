@@ -68,7 +68,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
   wasInterrupted = false;
   readonly #send: (keeper: LeaseKeeper) => void;
   readonly #release: (keeper: LeaseKeeper) => void;
-  #resolveDone: (failure: CallFailure | undefined) => void;
+  readonly #resolveDone: (failure: CallFailure | undefined) => void;
   #timer: NodeJS.Timeout | undefined;
   #deadlineMs: number;
   #ended: boolean;
@@ -83,10 +83,9 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
     this.id = id;
     this.#send = send;
     this.#release = release;
-    this.#resolveDone = ignore;
-    this.done = new Promise((resolve) => {
-      this.#resolveDone = resolve;
-    });
+    const { promise, resolve } = Promise.withResolvers<CallFailure | undefined>();
+    this.done = promise;
+    this.#resolveDone = resolve;
     this.#timer = undefined;
     this.#deadlineMs = deadlineOf(granted);
     this.#ended = false;
@@ -257,7 +256,7 @@ export class KeepAliveStream {
       for (const keepers of this.#keepers.values()) {
         for (const keeper of keepers) keeper.wasInterrupted = true;
       }
-      await wait(KEEP_ALIVE_RECONNECT_MS, undefined, { signal }).catch(ignore);
+      await wait(KEEP_ALIVE_RECONNECT_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 
@@ -368,8 +367,4 @@ function isPassing(failure: CallFailure): boolean {
     status === GrpcStatus.deadlineExceeded ||
     status === GrpcStatus.unauthenticated
   );
-}
-
-function ignore(): void {
-  // The loop checks the signal.
 }

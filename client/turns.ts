@@ -15,10 +15,7 @@ export class Turns {
     for (let other = this.#taken.get(name); other !== undefined; other = this.#taken.get(name)) {
       await within(other, signal);
     }
-    let wake: () => void;
-    const ended = new Promise<void>((resolve) => {
-      wake = resolve;
-    });
+    const { promise: ended, resolve: wake } = Promise.withResolvers<void>();
     this.#taken.set(name, ended);
     return () => {
       this.#taken.delete(name);

@@ -231,9 +231,8 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
       this.#failure === undefined &&
       !this.#abort.signal.aborted
     ) {
-      const created = new Promise<void>((resolve) => {
-        this.#created.add(resolve);
-      });
+      const { promise: created, resolve } = Promise.withResolvers<void>();
+      this.#created.add(resolve);
       await within(created, options.signal, options.timeoutMs);
     }
     if (this.#failure !== undefined) throw this.#failure;
@@ -333,9 +332,8 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
 
   async #whenDrained(): Promise<void> {
     if (this.#queue.length === 0) return;
-    const drained = new Promise<void>((resolve) => {
-      this.#onDrained = resolve;
-    });
+    const { promise: drained, resolve } = Promise.withResolvers<void>();
+    this.#onDrained = resolve;
     await within(drained, this.#abort.signal);
   }
 

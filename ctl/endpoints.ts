@@ -6,14 +6,13 @@ import type { Invocation } from '../lib/command-line/command.ts';
 import { Exit } from '../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../lib/command-line/flag-set.ts';
 import { clientCall } from './failure.ts';
+import { boolFlag } from './flag-specs.ts';
 import { type ClientSettings, endpointsOf, openClient } from './global-flags.ts';
 
-export const CLUSTER_FLAG: FlagSpec = {
-  name: 'cluster',
-  kind: 'bool',
-  initial: 'false',
-  usage: 'use the endpoints of all cluster members instead of --endpoints',
-};
+export const CLUSTER_FLAG: FlagSpec = boolFlag(
+  'cluster',
+  'use the endpoints of all cluster members instead of --endpoints',
+);
 
 /** Throws ExitError if the member list cannot be fetched. */
 export async function endpointsToAsk(

@@ -19,12 +19,18 @@ import { askSecret } from '../lib/command-line/terminal.ts';
 import { writeError } from '../lib/process/output.ts';
 import { checkAuthorities, checkKeyPair } from '../lib/process/tls-problems.ts';
 import { clientCall, errorText } from './failure.ts';
+import { boolFlag, durationFlag, intFlag, textFlag } from './flag-specs.ts';
 import { KEEP_ALIVE_TIME_MIN_MS } from './limits.ts';
 import { Display } from './print/display.ts';
 
 export const GLOBAL_FLAGS: readonly FlagSpec[] = [
-  text('endpoints', 'client URLs of the members, separated by commas', '127.0.0.1:2379', 'list'),
-  flag('debug', 'print all flags to standard error', 'false'),
+  {
+    name: 'endpoints',
+    kind: 'list',
+    initial: '127.0.0.1:2379',
+    usage: 'client URLs of the members, separated by commas',
+  },
+  boolFlag('debug', 'print all flags to standard error'),
   {
     name: 'write-out',
     short: 'w',
@@ -32,26 +38,25 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
     initial: 'simple',
     usage: 'output format: simple, fields, json, protobuf or table',
   },
-  flag('hex', 'print byte strings and IDs in hexadecimal', 'false'),
-  text('dial-timeout', 'timeout for client connections', '2s', 'duration'),
-  text('command-timeout', 'timeout for short commands', '5s', 'duration'),
-  text('keepalive-time', 'interval between keepalive pings', '2s', 'duration'),
-  text('keepalive-timeout', 'timeout for the answer to a keepalive ping', '6s', 'duration'),
-  text('max-request-bytes', 'maximum request size (0: 2 MiB)', '0', 'int'),
-  text('max-recv-bytes', 'maximum response size (0: 2 GiB)', '0', 'int'),
-  flag('insecure-transport', 'disable TLS unless certificates are given', 'true'),
-  flag('insecure-discovery', 'accept SRV records of endpoints without TLS', 'true'),
-  flag(
+  boolFlag('hex', 'print byte strings and IDs in hexadecimal'),
+  durationFlag('dial-timeout', 'timeout for client connections', '2s'),
+  durationFlag('command-timeout', 'timeout for short commands', '5s'),
+  durationFlag('keepalive-time', 'interval between keepalive pings', '2s'),
+  durationFlag('keepalive-timeout', 'timeout for the answer to a keepalive ping', '6s'),
+  intFlag('max-request-bytes', 'maximum request size (0: 2 MiB)'),
+  intFlag('max-recv-bytes', 'maximum response size (0: 2 GiB)'),
+  boolFlag('insecure-transport', 'disable TLS unless certificates are given', true),
+  boolFlag('insecure-discovery', 'accept SRV records of endpoints without TLS', true),
+  boolFlag(
     'insecure-skip-tls-verify',
     'skip verification of the server certificate (for tests only)',
-    'false',
   ),
-  text('cert', 'file with the client certificate'),
-  text('key', 'file with the private key of the client certificate'),
-  text('cacert', 'file with the CA certificates that verify servers'),
-  text('auth-jwt-token', 'JWT for authentication, instead of --user and --password'),
-  text('user', 'user for authentication: name[:password] (prompts for a missing password)'),
-  text('password', 'password for authentication; --user must not contain one then'),
+  textFlag('cert', 'file with the client certificate'),
+  textFlag('key', 'file with the private key of the client certificate'),
+  textFlag('cacert', 'file with the CA certificates that verify servers'),
+  textFlag('auth-jwt-token', 'JWT for authentication, instead of --user and --password'),
+  textFlag('user', 'user for authentication: name[:password] (prompts for a missing password)'),
+  textFlag('password', 'password for authentication; --user must not contain one then'),
   {
     name: 'discovery-srv',
     short: 'd',
@@ -59,14 +64,14 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
     initial: '',
     usage: 'domain with the SRV records of the endpoints',
   },
-  text('discovery-srv-name', 'service name suffix in the SRV records'),
+  textFlag('discovery-srv-name', 'service name suffix in the SRV records'),
 ];
 
 /** A client with its output and timeout settings. The caller closes it. */
 export interface Session {
   readonly client: EtcdClient;
   readonly display: Display;
-  /** --command-timeout, for the calls that do not have it by default. */
+  /** --command-timeout, for streams and for the last calls of a patient session. */
   readonly timeout: { readonly timeoutMs: number };
 }
 
@@ -322,17 +327,4 @@ export async function userCredentials(
   const colon = user.indexOf(':');
   if (colon >= 0) return { user: user.slice(0, colon), password: user.slice(colon + 1) };
   return { user, password: await askSecret(question) };
-}
-
-function flag(name: string, usage: string, initial: 'true' | 'false'): FlagSpec {
-  return { name, kind: 'bool', initial, usage };
-}
-
-function text(
-  name: string,
-  usage: string,
-  initial: string = '',
-  kind: FlagSpec['kind'] = 'text',
-): FlagSpec {
-  return { name, kind, initial, usage };
 }

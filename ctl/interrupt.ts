@@ -1,5 +1,6 @@
 // Signal handling for commands that run until interrupted.
 
+import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
 import { TIMER_MS_MAX } from '../lib/process/limits.ts';
@@ -37,9 +38,6 @@ export function withCleanupLimit(
 }
 
 /** Resolves when the signal is aborted. */
-export function whenAborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
+export async function whenAborted(signal: AbortSignal): Promise<void> {
+  if (!signal.aborted) await once(signal, 'abort');
 }

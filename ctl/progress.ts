@@ -35,7 +35,7 @@ export class Progress {
   readonly #unit: Stage['unit'];
   readonly #startMs: number = performance.now();
   readonly #isTerminal: boolean = process.stderr.isTTY;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #timer: NodeJS.Timeout;
   #done = 0;
   #total = 0;
 
@@ -64,9 +64,12 @@ export class Progress {
 
   end(): void {
     clearInterval(this.#timer);
-    this.#timer = undefined;
     Progress.#current = undefined;
     if (this.#isTerminal) writeError('\r\u001b[K');
+  }
+
+  [Symbol.dispose](): void {
+    this.end();
   }
 
   #stage(): Stage {

@@ -11,14 +11,15 @@ import { openBucket } from '../../lib/bucket/open-bucket.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { processBudget } from '../../lib/process/memory-tuning.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
 
 /** The options of all stores. */
 export const STORE_FLAGS: readonly FlagSpec[] = BUCKET_OPTION_FLAGS.map(({ name, kind, usage }) =>
-  kind === 'bool' ? { name, kind, initial: 'true', usage } : flag(name, usage),
+  kind === 'bool' ? boolFlag(name, usage, true) : textFlag(name, usage),
 );
 
 export const BUCKET_FLAGS: readonly FlagSpec[] = [
-  flag('bucket', `${BUCKET_ADDRESSES} (required)`),
+  textFlag('bucket', `${BUCKET_ADDRESSES} (required)`),
   ...STORE_FLAGS,
 ];
 
@@ -57,8 +58,4 @@ function optionsOf(address: string, flags: FlagSet): BucketOptions {
     if (text === '' || choices === undefined || choices.includes(text)) return text;
     throw badArgs(`--${name} must be one of ${choices.join(', ')}`);
   });
-}
-
-function flag(name: string, usage: string): FlagSpec {
-  return { name, kind: 'text', initial: '', usage };
 }

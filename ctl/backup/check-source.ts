@@ -102,7 +102,7 @@ async function checkTokens(
 ): Promise<readonly SourceObstacle[]> {
   if (password === undefined) return [];
   const credentials = { user: 'root', password };
-  const client = new EtcdClient({
+  await using client = new EtcdClient({
     endpoints,
     credentials,
     requestTimeoutMs: SOURCE_QUESTION_MS,
@@ -117,8 +117,6 @@ async function checkTokens(
   } catch (error) {
     const message = `a Pod cannot log in to the source (${messageOf(error)}): check the network policies of its client port`;
     return [{ check: 'Reachability', message }];
-  } finally {
-    client.close();
   }
 }
 

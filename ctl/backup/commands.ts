@@ -10,6 +10,7 @@ import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
+import { boolFlag, durationFlag, textFlag, uintFlag } from '../flag-specs.ts';
 import { applyEnvironment, clientSettings, endpointsOf, GLOBAL_FLAGS } from '../global-flags.ts';
 import { momentOf } from '../utl/archive-replay.ts';
 import { planRestore } from '../utl/restore-plan.ts';
@@ -24,7 +25,7 @@ import { saveBackup } from './save.ts';
 import { claimVolume } from './volume-owner.ts';
 
 const LATEST = 'latest';
-const REPORT: FlagSpec = text('report', 'file for the result or the error');
+const REPORT: FlagSpec = textFlag('report', 'file for the result or the error');
 
 export const saveCommand: Command = {
   use: 'save <name>',
@@ -33,19 +34,9 @@ export const saveCommand: Command = {
     ...BUCKET_FLAGS,
     ...RECIPIENT_FLAGS,
     ...GLOBAL_FLAGS,
-    {
-      name: 'direct',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'use HTTPS_PROXY only for the bucket, not for the members',
-    },
-    {
-      name: 'compress',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'compress with gzip, before any encryption',
-    },
-    text('scratch', 'directory for the snapshot until it is stored', tmpdir()),
+    boolFlag('direct', 'use HTTPS_PROXY only for the bucket, not for the members'),
+    boolFlag('compress', 'compress with gzip, before any encryption'),
+    textFlag('scratch', 'directory for the snapshot until it is stored', tmpdir()),
     {
       name: 'replaces',
       kind: 'list',
@@ -63,16 +54,23 @@ export const restoreCommand: Command = {
   flags: [
     ...BUCKET_FLAGS,
     IDENTITY_FLAG,
-    text('to-time', `in place of a name: moment of the archive in the bucket, or ${LATEST}`),
-    text('directory', 'volume of the member; its data directory is "data" in it (required)'),
-    text('member', 'name of the member', 'default'),
-    text('peer-url', 'peer URL of the member', 'http://localhost:2380'),
-    text('initial-cluster-token', 'token of the new cluster', 'etcd-cluster'),
-    text('sha256', 'SHA-256 that the backup must have'),
-    text('bump-revision', 'how much to increase the revision; older ones are compacted', 'auto'),
-    number('seen-revision', 'revision that auto must exceed, whatever the clock says'),
-    number('quota-bytes', 'refuse backups that are larger'),
-    text('listen-metrics-url', 'URL that serves the progress as metrics, like http://0.0.0.0:2381'),
+    textFlag('to-time', `in place of a name: moment of the archive in the bucket, or ${LATEST}`),
+    textFlag('directory', 'volume of the member; its data directory is "data" in it (required)'),
+    textFlag('member', 'name of the member', 'default'),
+    textFlag('peer-url', 'peer URL of the member', 'http://localhost:2380'),
+    textFlag('initial-cluster-token', 'token of the new cluster', 'etcd-cluster'),
+    textFlag('sha256', 'SHA-256 that the backup must have'),
+    textFlag(
+      'bump-revision',
+      'how much to increase the revision; older ones are compacted',
+      'auto',
+    ),
+    uintFlag('seen-revision', 'revision that auto must exceed, whatever the clock says'),
+    uintFlag('quota-bytes', 'refuse backups that are larger'),
+    textFlag(
+      'listen-metrics-url',
+      'URL that serves the progress as metrics, like http://0.0.0.0:2381',
+    ),
     REPORT,
   ],
   run: (invocation) =>
@@ -85,12 +83,20 @@ export const raiseRevisionCommand: Command = {
   use: 'raise-revision',
   short: 'Makes a stopped member a cluster of its own with a raised revision, after a lost quorum',
   flags: [
-    text('directory', 'volume of the member; its data directory is "data" in it (required)'),
-    text('member', 'name of the member', 'default'),
-    text('peer-url', 'peer URL of the member', 'http://localhost:2380'),
-    text('initial-cluster-token', 'token for a new cluster ID, if the log is lost', 'etcd-cluster'),
-    text('bump-revision', 'how much to increase the revision; older ones are compacted', 'auto'),
-    text('scratch', 'directory for a copy of the database', tmpdir()),
+    textFlag('directory', 'volume of the member; its data directory is "data" in it (required)'),
+    textFlag('member', 'name of the member', 'default'),
+    textFlag('peer-url', 'peer URL of the member', 'http://localhost:2380'),
+    textFlag(
+      'initial-cluster-token',
+      'token for a new cluster ID, if the log is lost',
+      'etcd-cluster',
+    ),
+    textFlag(
+      'bump-revision',
+      'how much to increase the revision; older ones are compacted',
+      'auto',
+    ),
+    textFlag('scratch', 'directory for a copy of the database', tmpdir()),
     REPORT,
   ],
   run: (invocation) =>
@@ -106,8 +112,8 @@ export const claimVolumeCommand: Command = {
   use: 'claim-volume',
   short: 'Reserves a volume for a new member, and fails if it holds other data',
   flags: [
-    text('directory', 'volume of the member; its data directory is "data" in it (required)'),
-    text('member', 'name of the member (required)'),
+    textFlag('directory', 'volume of the member; its data directory is "data" in it (required)'),
+    textFlag('member', 'name of the member (required)'),
     REPORT,
   ],
   run: (invocation) =>
@@ -125,11 +131,11 @@ export const checkSourceCommand: Command = {
   flags: [
     { name: 'endpoints', kind: 'list', initial: '', usage: 'client URLs of the cluster' },
     { name: 'peer-urls', kind: 'list', initial: '', usage: 'peer URLs of the cluster (required)' },
-    text('client-files', 'directory with ca.crt, tls.crt and tls.key for the client URLs'),
+    textFlag('client-files', 'directory with ca.crt, tls.crt and tls.key for the client URLs'),
     ...['peer-trusted-ca-file', 'peer-cert-file', 'peer-key-file', 'auth-token'].map((name) =>
-      text(name, "same as the member's flag of this name"),
+      textFlag(name, "same as the member's flag of this name"),
     ),
-    { name: 'patience', kind: 'duration', initial: '35s', usage: 'how long to retry a peer URL' },
+    durationFlag('patience', 'how long to retry a peer URL', '35s'),
     REPORT,
   ],
   run: (invocation) =>
@@ -273,12 +279,4 @@ async function reported(
     await tell(messageOf(error));
     throw error;
   }
-}
-
-function text(name: string, usage: string, initial: string = ''): FlagSpec {
-  return { name, kind: 'text', initial, usage };
-}
-
-function number(name: string, usage: string): FlagSpec {
-  return { name, kind: 'uint', initial: '0', usage };
 }

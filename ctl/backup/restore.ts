@@ -174,7 +174,7 @@ async function fetchFile(
   { path, name, keys, directory, quotaBytes, ...wanted }: Fetched,
 ): Promise<void> {
   const hash = createHash('sha256');
-  const progress = new Progress('fetching backup', 'bytes');
+  using progress = new Progress('fetching backup', 'bytes');
   progress.expect(wanted.sizeBytes);
   const hashed = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunks) {
@@ -183,13 +183,9 @@ async function fetchFile(
       yield chunk;
     }
   };
-  try {
-    const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
-    const unpacked = withinQuota({ name, quotaBytes }, gunzipped(name, plain));
-    await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_FACTOR, unpacked));
-  } finally {
-    progress.end();
-  }
+  const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
+  const unpacked = withinQuota({ name, quotaBytes }, gunzipped(name, plain));
+  await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_FACTOR, unpacked));
   const sha256 = hash.digest('hex');
   if (wanted.sha256 === '' || wanted.sha256 === sha256) return;
   throw new ExitError(Exit.error, `${name} has SHA-256 ${sha256}, not ${wanted.sha256}`);

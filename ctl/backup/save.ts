@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { EtcdClient } from '../../client/client.ts';
@@ -56,26 +56,22 @@ export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
   const { settings, endpoints, keys, name } = order;
   const { endpoint, sizeBytes: expectedBytes } = await findMember(settings, endpoints);
   await checkRoom(order.scratch, expectedBytes * SAVE_ROOM_FACTOR);
-  const folder = await mkdtemp(join(order.scratch, 'snapshot-'));
-  const path = join(folder, 'snapshot.db');
-  try {
-    const taken = await atEndpoint(settings, endpoint, async (client) => {
-      await confirmCurrent(client, endpoint);
-      await saveFile({ client, endpoint, path, timeout: {} });
-      const saved = await readSaved(path);
-      await compare(client, endpoint, saved);
-      return { saved, ...(await identityOf(client, endpoint)) };
-    });
-    const { saved, ...identity } = taken;
-    // Compressed once for its size and once for the upload, so that it needs no more disk space.
-    const read = (): Pieces =>
-      order.isCompressed ? gzipped(createReadStream(path)) : createReadStream(path);
-    const stored = await (keys.recipients.length === 0 ? store : storeEncrypted)(order, read);
-    const { hashRevision: revision, raftIndex, hash } = saved;
-    return { name, ...stored, revision, raftIndex, hash, endpoint, ...identity };
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(order.scratch, 'snapshot-'));
+  const path = join(folder.path, 'snapshot.db');
+  const taken = await atEndpoint(settings, endpoint, async (client) => {
+    await confirmCurrent(client, endpoint);
+    await saveFile({ client, endpoint, path, timeout: {} });
+    const saved = await readSaved(path);
+    await compare(client, endpoint, saved);
+    return { saved, ...(await identityOf(client, endpoint)) };
+  });
+  const { saved, ...identity } = taken;
+  // Compressed once for its size and once for the upload, so that it needs no more disk space.
+  const read = (): Pieces =>
+    order.isCompressed ? gzipped(createReadStream(path)) : createReadStream(path);
+  const stored = await (keys.recipients.length === 0 ? store : storeEncrypted)(order, read);
+  const { hashRevision: revision, raftIndex, hash } = saved;
+  return { name, ...stored, revision, raftIndex, hash, endpoint, ...identity };
 }
 
 type Pieces = AsyncIterable<Uint8Array>;

@@ -9,6 +9,7 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
 import {
   type ClientSettings,
   clientSettings,
@@ -76,25 +77,10 @@ export const checkCommand: Command = {
 
 function flagsOf(prefix: string): readonly FlagSpec[] {
   return [
-    {
-      name: 'load',
-      kind: 'text',
-      initial: 's',
-      usage: 'load: s(mall), m(edium), l(arge), xl(arge)',
-    },
-    { name: 'prefix', kind: 'text', initial: prefix, usage: 'prefix of the keys written' },
-    {
-      name: 'auto-compact',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'compact the history afterwards',
-    },
-    {
-      name: 'auto-defrag',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'defragment the members afterwards',
-    },
+    textFlag('load', 'load: s(mall), m(edium), l(arge), xl(arge)', 's'),
+    textFlag('prefix', 'prefix of the keys written', prefix),
+    boolFlag('auto-compact', 'compact the history afterwards'),
+    boolFlag('auto-defrag', 'defragment the members afterwards'),
   ];
 }
 

@@ -5,20 +5,14 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { boolFlag } from '../flag-specs.ts';
 import { withSession } from '../global-flags.ts';
 
 export const compactionCommand: Command = {
   use: 'compaction [options] <revision>',
   short: 'Compacts the history before a revision',
   group: Group.keys,
-  flags: [
-    {
-      name: 'physical',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'wait until the old revisions are removed from the database',
-    },
-  ],
+  flags: [boolFlag('physical', 'wait until the old revisions are removed from the database')],
   run,
 };
 

@@ -6,6 +6,7 @@ import type { Command } from '../../lib/command-line/command.ts';
 import { FILES_TOO } from '../../lib/command-line/completions.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { boolFlag } from '../flag-specs.ts';
 
 const BASH = `# bash completion for etcdctl
 # Source it, or put it into /etc/bash_completion.d or ~/.local/share/bash-completion/completions.
@@ -64,14 +65,7 @@ export function completionCommand(program: string): Command {
     use: 'completion [bash|zsh|fish]',
     short: 'Generates shell completion scripts',
     long: `Prints a script for the given shell. For the current session: source <(${program} completion bash)`,
-    sharedFlags: [
-      {
-        name: 'no-descriptions',
-        kind: 'bool',
-        initial: 'false',
-        usage: 'accepted for compatibility; no effect',
-      },
-    ],
+    sharedFlags: [boolFlag('no-descriptions', 'accepted for compatibility; no effect')],
     commands: scripts.map(([shell, text]) => script(shell, text, program)),
   };
 }

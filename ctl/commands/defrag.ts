@@ -6,6 +6,7 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
+import { textFlag } from '../flag-specs.ts';
 import { clientSettings, timeoutOf } from '../global-flags.ts';
 import { runEtcdutl } from './moved-to-etcdutl.ts';
 
@@ -15,12 +16,7 @@ export const defragCommand: Command = {
   group: Group.cluster,
   sharedFlags: [CLUSTER_FLAG],
   flags: [
-    {
-      name: 'data-dir',
-      kind: 'text',
-      initial: '',
-      usage: 'run `etcdutl defrag` on this directory of a stopped member (deprecated)',
-    },
+    textFlag('data-dir', 'run `etcdutl defrag` on this directory of a stopped member (deprecated)'),
   ],
   run: (invocation) =>
     invocation.flags.text('data-dir') === ''

@@ -8,6 +8,7 @@ import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { writeError } from '../../lib/process/output.ts';
+import { boolFlag } from '../flag-specs.ts';
 import { withSession } from '../global-flags.ts';
 import { RANGE_PAUSE_MS } from '../limits.ts';
 import { quoted } from '../print/go-text.ts';
@@ -15,20 +16,10 @@ import { deletePrinter } from '../print/keys.ts';
 import { chooseOne, tooMany } from './get.ts';
 
 const FLAGS: readonly FlagSpec[] = [
-  { name: 'prefix', kind: 'bool', initial: 'false', usage: 'match all keys with this prefix' },
-  { name: 'prev-kv', kind: 'bool', initial: 'false', usage: 'return the deleted key-value pairs' },
-  {
-    name: 'from-key',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'match all keys greater than or equal to the key',
-  },
-  {
-    name: 'range',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'delete a range without the delay of 2 seconds',
-  },
+  boolFlag('prefix', 'match all keys with this prefix'),
+  boolFlag('prev-kv', 'return the deleted key-value pairs'),
+  boolFlag('from-key', 'match all keys greater than or equal to the key'),
+  boolFlag('range', 'delete a range without the delay of 2 seconds'),
 ];
 
 export const delCommand: Command = {

@@ -1,4 +1,5 @@
 // Implements `etcdctl elect`. etcd: elect_command.go.
+
 import { Election } from '../../client/election.ts';
 import { Session as ClientSession } from '../../client/session.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

@@ -8,6 +8,7 @@ import { writeError } from '../../lib/process/output.ts';
 import type { AlarmMember } from '../../lib/proto/gen/rpc.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
+import { intFlag } from '../flag-specs.ts';
 import { type ClientSettings, clientSettings } from '../global-flags.ts';
 import { REFUSAL_PROBE_MS } from '../limits.ts';
 import { Display } from '../print/display.ts';
@@ -41,9 +42,7 @@ raft index, raft applied index, errors, version of a downgrade, whether a downgr
     {
       use: 'hashkv',
       short: 'Shows the hash of the key-value history of each endpoint',
-      flags: [
-        { name: 'rev', kind: 'int', initial: '0', usage: 'maximum revision to hash (0: all)' },
-      ],
+      flags: [intFlag('rev', 'maximum revision to hash (0: all)')],
       run: hashKv,
     },
   ],

@@ -7,57 +7,27 @@ import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import type { SortTarget } from '../../lib/proto/gen/rpc.ts';
+import { boolFlag, CONSISTENCY_FLAG, intFlag, RANGE_FLAGS, textFlag } from '../flag-specs.ts';
 import { withSession } from '../global-flags.ts';
 import { getPrinter, valuesPrinter } from '../print/keys.ts';
 import { showParts } from '../print/range-parts.ts';
 import { getParts } from './get-parts.ts';
 
 const FLAGS: readonly FlagSpec[] = [
-  {
-    name: 'consistency',
-    kind: 'text',
-    initial: 'l',
-    usage: 'l = linearizable, s = serializable',
-  },
-  { name: 'order', kind: 'text', initial: '', usage: 'ASCEND or DESCEND' },
-  {
-    name: 'sort-by',
-    kind: 'text',
-    initial: '',
-    usage: 'CREATE, KEY, MODIFY, VALUE or VERSION',
-  },
-  { name: 'limit', kind: 'int', initial: '0', usage: 'maximum number of results (0: no limit)' },
-  { name: 'prefix', kind: 'bool', initial: 'false', usage: 'match all keys with this prefix' },
-  {
-    name: 'from-key',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'match all keys greater than or equal to the key',
-  },
-  { name: 'rev', kind: 'int', initial: '0', usage: 'read at this revision (0: the latest)' },
-  { name: 'keys-only', kind: 'bool', initial: 'false', usage: 'return keys without values' },
-  {
-    name: 'count-only',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'return only the number of keys',
-  },
-  {
-    name: 'print-value-only',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'print only values (format simple)',
-  },
-  { name: 'min-create-rev', kind: 'int', initial: '0', usage: 'minimum create revision' },
-  { name: 'max-create-rev', kind: 'int', initial: '0', usage: 'maximum create revision' },
-  { name: 'min-mod-rev', kind: 'int', initial: '0', usage: 'minimum modification revision' },
-  { name: 'max-mod-rev', kind: 'int', initial: '0', usage: 'maximum modification revision' },
-  {
-    name: 'stream',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'stream the results in parts (etcd 3.7)',
-  },
+  CONSISTENCY_FLAG,
+  textFlag('order', 'ASCEND or DESCEND'),
+  textFlag('sort-by', 'CREATE, KEY, MODIFY, VALUE or VERSION'),
+  intFlag('limit', 'maximum number of results (0: no limit)'),
+  ...RANGE_FLAGS,
+  intFlag('rev', 'read at this revision (0: the latest)'),
+  boolFlag('keys-only', 'return keys without values'),
+  boolFlag('count-only', 'return only the number of keys'),
+  boolFlag('print-value-only', 'print only values (format simple)'),
+  intFlag('min-create-rev', 'minimum create revision'),
+  intFlag('max-create-rev', 'maximum create revision'),
+  intFlag('min-mod-rev', 'minimum modification revision'),
+  intFlag('max-mod-rev', 'maximum modification revision'),
+  boolFlag('stream', 'stream the results in parts (etcd 3.7)'),
 ];
 
 const SORT_TARGETS: Readonly<Record<string, keyof typeof SortTarget>> = {

@@ -1,11 +1,12 @@
 // Implements `etcdctl lease`. etcd: lease_command.go.
 
-import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
+import { parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
+import { boolFlag } from '../flag-specs.ts';
 import { type Session, withPatientSession, withSession } from '../global-flags.ts';
 import { hexLease } from '../print/go-text.ts';
 import {
@@ -15,6 +16,7 @@ import {
   leaseRevokePrinter,
   leaseTimeToLivePrinter,
 } from '../print/leases.ts';
+import { numberArgument } from './number-argument.ts';
 
 export const leaseCommand: Command = {
   use: 'lease <subcommand>',
@@ -26,23 +28,14 @@ export const leaseCommand: Command = {
     {
       use: 'timetolive <leaseID> [options]',
       short: 'Shows the remaining time to live of a lease',
-      flags: [
-        {
-          name: 'keys',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'show the keys attached to the lease',
-        },
-      ],
+      flags: [boolFlag('keys', 'show the keys attached to the lease')],
       run: timeToLive,
     },
     { use: 'list', short: 'Lists all leases', run: list },
     {
       use: 'keep-alive [options] <leaseID>',
       short: 'Keeps a lease alive until interrupted',
-      flags: [
-        { name: 'once', kind: 'bool', initial: 'false', usage: 'renew the lease once and exit' },
-      ],
+      flags: [boolFlag('once', 'renew the lease once and exit')],
       run: keepAlive,
     },
   ],
@@ -50,7 +43,10 @@ export const leaseCommand: Command = {
 
 async function grant(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('lease grant command needs TTL argument');
-  const ttl = numberOf(invocation.args[0], 10, (why) => `bad TTL (${why})`);
+  const ttl = numberArgument(
+    () => parseInt64(invocation.args[0] ?? '', 10),
+    (why) => `bad TTL (${why})`,
+  );
   await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(
       Exit.error,
@@ -118,14 +114,8 @@ async function keepAliveUntilGone({ client, display }: Session, id: bigint): Pro
 }
 
 function leaseId(text: string | undefined): bigint {
-  return numberOf(text, 16, (why) => `bad lease ID arg (${why}), expecting ID in Hex`);
-}
-
-function numberOf(text: string | undefined, base: 10 | 16, words: (why: string) => string): bigint {
-  try {
-    return parseInt64(text ?? '', base);
-  } catch (error) {
-    if (!(error instanceof NumberError)) throw error;
-    throw badArgs(words(error.message));
-  }
+  return numberArgument(
+    () => parseInt64(text ?? '', 16),
+    (why) => `bad lease ID arg (${why}), expecting ID in Hex`,
+  );
 }

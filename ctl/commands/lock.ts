@@ -1,10 +1,12 @@
 // Implements `etcdctl lock`. etcd: lock_command.go.
+
 import { Mutex } from '../../client/lock.ts';
 import { Session as ClientSession } from '../../client/session.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { runChild } from '../child-process.ts';
+import { intFlag } from '../flag-specs.ts';
 import { type Session, withPatientSession } from '../global-flags.ts';
 import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
 import { getPrinter } from '../print/keys.ts';
@@ -13,7 +15,7 @@ export const lockCommand: Command = {
   use: 'lock <lockname> [exec-command arg1 arg2 ...]',
   short: 'Acquires a lock until interrupted, or while a command runs',
   group: Group.concurrency,
-  flags: [{ name: 'ttl', kind: 'int', initial: '10', usage: 'TTL of the session in seconds' }],
+  flags: [intFlag('ttl', 'TTL of the session in seconds', 10)],
   run,
 };
 

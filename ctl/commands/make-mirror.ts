@@ -3,13 +3,15 @@
 import { setInterval } from 'node:timers';
 import type { EtcdClient } from '../../client/client.ts';
 import { deleteOp, putOp } from '../../client/op.ts';
-import { concatBytes, prefixRangeEnd, utf8Bytes } from '../../lib/base/bytes.ts';
+import { rangePages } from '../../client/range-pages.ts';
+import { concatBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { RequestOp, WatchResponse } from '../../lib/proto/gen/rpc.ts';
+import { boolFlag, intFlag, textFlag, uintFlag } from '../flag-specs.ts';
 import {
   type ClientSettings,
   clientSettings,
@@ -28,48 +30,21 @@ import { ResumeFile, readResumed } from './mirror-resume.ts';
 const PAGE_KEYS = 1_000;
 
 const FLAGS: readonly FlagSpec[] = [
-  { name: 'prefix', kind: 'text', initial: '', usage: 'prefix of the keys to mirror' },
-  {
-    name: 'resume-file',
-    kind: 'text',
-    initial: '',
-    usage: 'file that stores the last mirrored revision; the next run continues there',
-  },
-  { name: 'rev', kind: 'int', initial: '0', usage: 'start revision (0: all keys)' },
-  {
-    name: 'max-txn-ops',
-    kind: 'uint',
-    initial: '128',
-    usage: 'maximum number of operations per transaction',
-  },
-  {
-    name: 'dest-prefix',
-    kind: 'text',
-    initial: '',
-    usage: 'prefix of the keys in the destination cluster',
-  },
-  {
-    name: 'no-dest-prefix',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'store the keys without a prefix in the destination cluster',
-  },
-  { name: 'dest-cert', kind: 'text', initial: '', usage: '--cert of the destination cluster' },
-  { name: 'dest-key', kind: 'text', initial: '', usage: '--key of the destination cluster' },
-  { name: 'dest-cacert', kind: 'text', initial: '', usage: '--cacert of the destination cluster' },
-  {
-    name: 'dest-insecure-transport',
-    kind: 'bool',
-    initial: 'true',
-    usage: '--insecure-transport of the destination cluster',
-  },
-  { name: 'dest-user', kind: 'text', initial: '', usage: '--user of the destination cluster' },
-  {
-    name: 'dest-password',
-    kind: 'text',
-    initial: '',
-    usage: '--password of the destination cluster',
-  },
+  textFlag('prefix', 'prefix of the keys to mirror'),
+  textFlag(
+    'resume-file',
+    'file that stores the last mirrored revision; the next run continues there',
+  ),
+  intFlag('rev', 'start revision (0: all keys)'),
+  uintFlag('max-txn-ops', 'maximum number of operations per transaction', 128),
+  textFlag('dest-prefix', 'prefix of the keys in the destination cluster'),
+  boolFlag('no-dest-prefix', 'store the keys without a prefix in the destination cluster'),
+  textFlag('dest-cert', '--cert of the destination cluster'),
+  textFlag('dest-key', '--key of the destination cluster'),
+  textFlag('dest-cacert', '--cacert of the destination cluster'),
+  boolFlag('dest-insecure-transport', '--insecure-transport of the destination cluster', true),
+  textFlag('dest-user', '--user of the destination cluster'),
+  textFlag('dest-password', '--password of the destination cluster'),
 ];
 
 export const makeMirrorCommand: Command = {
@@ -95,12 +70,8 @@ async function run(invocation: Invocation): Promise<void> {
   await withPatientSession(invocation, async ({ client }) => {
     await using target = await openClient(await destinationSettings(invocation), [destination]);
     const mirror = new Mirror(invocation, client, target);
-    const timer = setInterval(() => writeOut(`${mirror.copiedCount}\n`), MIRROR_COUNT_INTERVAL_MS);
-    try {
-      await mirror.run();
-    } finally {
-      clearInterval(timer);
-    }
+    using _timer = setInterval(() => writeOut(`${mirror.copiedCount}\n`), MIRROR_COUNT_INTERVAL_MS);
+    await mirror.run();
   });
 }
 
@@ -171,38 +142,18 @@ class Mirror {
 
   /** Copies the keys as they are at one revision, and returns it. */
   async #copyAll(): Promise<number> {
-    const progress = new Progress('copying keys', 'keys');
-    try {
-      return await this.#copyPages(progress);
-    } finally {
-      progress.end();
-    }
-  }
-
-  async #copyPages(progress: Progress): Promise<number> {
-    let from: Uint8Array | undefined;
+    using progress = new Progress('copying keys', 'keys');
     let revision = 0;
-    for (;;) {
-      const page = await this.#page(from, revision);
-      if (from === undefined) progress.expect(page.count);
-      revision = revision === 0 ? (page.header?.revision ?? 0) : revision;
+    for await (const page of rangePages(this.#source.kv, this.#prefix, { limit: PAGE_KEYS })) {
+      if (revision === 0) progress.expect(page.count);
+      revision ||= page.header?.revision ?? 0;
       for (const kv of page.kvs) {
         await this.#target.kv.put(this.#translated(kv.key), kv.value);
         this.#copiedCount++;
         progress.add(1);
       }
-      const last = page.kvs.at(-1);
-      if (!page.more || last === undefined) return revision;
-      from = concatBytes([last.key, new Uint8Array(1)]);
     }
-  }
-
-  #page(from: Uint8Array | undefined, revision: number): ReturnType<EtcdClient['kv']['get']> {
-    const options = { limit: PAGE_KEYS, revision };
-    if (from === undefined) return this.#source.kv.get(this.#prefix, { ...options, prefix: true });
-    const end =
-      this.#prefix.length === 0 ? { fromKey: true } : { rangeEnd: prefixRangeEnd(this.#prefix) };
-    return this.#source.kv.get(from, { ...options, ...end });
+    return revision;
   }
 
   /** Applies each revision in one transaction, unless it has too many operations. */

@@ -1,14 +1,15 @@
 // Implements `etcdctl member`. etcd: member_command.go.
 
-import { NumberError, parseUint64 } from '../../lib/base/go-number.ts';
+import { parseUint64 } from '../../lib/base/go-number.ts';
+import { normalizeUrls } from '../../lib/base/member-urls.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { MemberAddResponse } from '../../lib/proto/gen/rpc.ts';
+import { boolFlag, CONSISTENCY_FLAG, textFlag } from '../flag-specs.ts';
 import { withSession } from '../global-flags.ts';
-import { checkPeerUrls } from '../peer-urls.ts';
 import { quoted } from '../print/go-text.ts';
 import {
   memberAddPrinter,
@@ -18,13 +19,9 @@ import {
   memberUpdatePrinter,
 } from '../print/members.ts';
 import { isSerializable } from './get.ts';
+import { numberArgument } from './number-argument.ts';
 
-const PEER_URLS: FlagSpec = {
-  name: 'peer-urls',
-  kind: 'text',
-  initial: '',
-  usage: 'peer URLs of the member, separated by commas',
-};
+const PEER_URLS: FlagSpec = textFlag('peer-urls', 'peer URLs of the member, separated by commas');
 
 export const memberCommand: Command = {
   use: 'member <subcommand>',
@@ -34,10 +31,7 @@ export const memberCommand: Command = {
     {
       use: 'add <memberName> [options]',
       short: 'Adds a member',
-      flags: [
-        PEER_URLS,
-        { name: 'learner', kind: 'bool', initial: 'false', usage: 'add the member as a learner' },
-      ],
+      flags: [PEER_URLS, boolFlag('learner', 'add the member as a learner')],
       run: add,
     },
     { use: 'remove <memberID>', short: 'Removes a member', run: remove },
@@ -51,14 +45,7 @@ export const memberCommand: Command = {
       use: 'list',
       short: 'Lists the members',
       long: `Lists the members. Columns of the format simple: ID, status, name, peer URLs, client URLs, is learner.`,
-      flags: [
-        {
-          name: 'consistency',
-          kind: 'text',
-          initial: 'l',
-          usage: 'l = linearizable, s = serializable',
-        },
-      ],
+      flags: [CONSISTENCY_FLAG],
       run: list,
     },
     { use: 'promote <memberID>', short: 'Promotes a learner to a voter', run: promote },
@@ -67,13 +54,8 @@ export const memberCommand: Command = {
       short: 'Replaces a stopped member whose data is damaged or lost (etcd-ts only)',
       long: `Replaces a stopped member whose data is damaged or lost. Run it on the member's machine, with the endpoints of the others. It removes the member, adds a learner with the same peer URLs and sets the old files aside. Started with its usual flags, the member then catches up and becomes a voter again.`,
       flags: [
-        { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
-        {
-          name: 'wal-dir',
-          kind: 'text',
-          initial: '',
-          usage: 'WAL directory of the member, if it has its own',
-        },
+        textFlag('data-dir', 'data directory of the member'),
+        textFlag('wal-dir', 'WAL directory of the member, if it has its own'),
       ],
       run: async (invocation) => (await import('./member-replace.ts')).replaceMember(invocation),
     },
@@ -91,7 +73,7 @@ async function add(invocation: Invocation): Promise<void> {
   }
   const peerUrls = peerUrlsOf(invocation);
   // etcd: the client checks the URLs of new members before it asks.
-  checkPeerUrls(peerUrls.split(','));
+  normalizeUrls(peerUrls.split(','));
   const isLearner = flags.bool('learner');
   await withSession(invocation, async ({ client, display }) => {
     const response = await client.cluster.memberAdd(peerUrls.split(','), { isLearner });
@@ -152,12 +134,10 @@ async function promote(invocation: Invocation): Promise<void> {
 function memberId({ args }: Invocation): bigint {
   const [text] = args;
   if (text === undefined || args.length > 1) throw badArgs('member ID is not provided');
-  try {
-    return parseUint64(text, 16);
-  } catch (error) {
-    if (!(error instanceof NumberError)) throw error;
-    throw badArgs(`bad member ID arg (${error.message}), expecting ID in Hex`);
-  }
+  return numberArgument(
+    () => parseUint64(text, 16),
+    (why) => `bad member ID arg (${why}), expecting ID in Hex`,
+  );
 }
 
 function peerUrlsOf({ flags }: Invocation): string {

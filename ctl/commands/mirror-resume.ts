@@ -3,6 +3,7 @@
 
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { replaceFile } from '../../lib/process/durable-files.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import { readTextFile } from '../../lib/process/text-file.ts';
 import { errorText } from '../failure.ts';
 
@@ -13,7 +14,7 @@ export function readResumed(path: string): number {
   try {
     text = readTextFile(path).trim();
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return 0;
+    if (hasCode(error, 'ENOENT')) return 0;
     throw new ExitError(Exit.io, errorText(error), { cause: error });
   }
   const revision = Number(text);

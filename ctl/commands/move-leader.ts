@@ -1,6 +1,6 @@
 // Implements `etcdctl move-leader`. etcd: move_leader_command.go.
 
-import { NumberError, parseUint64 } from '../../lib/base/go-number.ts';
+import { parseUint64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
@@ -10,6 +10,7 @@ import { type ClientSettings, clientSettings, endpointsOf } from '../global-flag
 import { moveLeaderPrinter } from '../print/cluster.ts';
 import { Display } from '../print/display.ts';
 import { listText } from '../print/go-text.ts';
+import { numberArgument } from './number-argument.ts';
 
 export const moveLeaderCommand: Command = {
   use: 'move-leader <transferee-member-id>',
@@ -20,7 +21,7 @@ export const moveLeaderCommand: Command = {
 
 async function run(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('move-leader command needs 1 argument');
-  const targetId = targetOf(invocation);
+  const targetId = numberArgument(() => parseUint64(invocation.args[0] ?? '', 16), String);
   const settings = await clientSettings(invocation);
   const display = new Display(invocation.flags);
   const endpoints = await endpointsOf(invocation);
@@ -44,13 +45,4 @@ async function findLeader(
     if (status.header?.memberId === status.leader) return { endpoint, leaderId: status.leader };
   }
   return undefined;
-}
-
-function targetOf({ args }: Invocation): bigint {
-  try {
-    return parseUint64(args[0] ?? '', 16);
-  } catch (error) {
-    if (!(error instanceof NumberError)) throw error;
-    throw badArgs(error.message);
-  }
 }

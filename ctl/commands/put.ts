@@ -1,26 +1,23 @@
 // Implements `etcdctl put`. etcd: put_command.go.
 
 import type { PutOptions } from '../../client/op.ts';
-import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
+import { parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { readInput } from '../../lib/command-line/terminal.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
 import { requestBytesMax, withSession } from '../global-flags.ts';
 import { putPrinter } from '../print/keys.ts';
+import { numberArgument } from './number-argument.ts';
 
 const FLAGS: readonly FlagSpec[] = [
-  {
-    name: 'lease',
-    kind: 'text',
-    initial: '0',
-    usage: 'lease ID (in hexadecimal) to attach to the key',
-  },
-  { name: 'prev-kv', kind: 'bool', initial: 'false', usage: 'return the previous key-value pair' },
-  { name: 'ignore-value', kind: 'bool', initial: 'false', usage: 'keep the current value' },
-  { name: 'ignore-lease', kind: 'bool', initial: 'false', usage: 'keep the current lease' },
+  textFlag('lease', 'lease ID (in hexadecimal) to attach to the key', '0'),
+  boolFlag('prev-kv', 'return the previous key-value pair'),
+  boolFlag('ignore-value', 'keep the current value'),
+  boolFlag('ignore-lease', 'keep the current lease'),
 ];
 
 const NEEDS = 'put command needs 1 argument and input from stdin or 2 arguments';
@@ -87,10 +84,8 @@ export function putRequest(
 }
 
 function leaseOf(text: string): bigint {
-  try {
-    return parseInt64(text, 16);
-  } catch (error) {
-    if (!(error instanceof NumberError)) throw error;
-    throw badArgs(`bad lease ID (${error.message}), expecting ID in Hex`);
-  }
+  return numberArgument(
+    () => parseInt64(text, 16),
+    (why) => `bad lease ID (${why}), expecting ID in Hex`,
+  );
 }

@@ -6,11 +6,11 @@ import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { type Grant, type GrantStep, grantSteps } from '../../lib/base/grant-steps.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
-import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes, requireUtf8 } from '../../lib/command-line/raw-text.ts';
 import { type Permission, PermissionType } from '../../lib/proto/gen/auth.ts';
 import { errorText } from '../failure.ts';
+import { RANGE_FLAGS } from '../flag-specs.ts';
 import { withSession } from '../global-flags.ts';
 import type { Acknowledgement } from '../print/printer.ts';
 import {
@@ -21,16 +21,6 @@ import {
   roleListPrinter,
   roleRevokePrinter,
 } from '../print/roles.ts';
-
-const RANGE_FLAGS: readonly FlagSpec[] = [
-  { name: 'prefix', kind: 'bool', initial: 'false', usage: 'match all keys with this prefix' },
-  {
-    name: 'from-key',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'match all keys greater than or equal to the key',
-  },
-];
 
 /** Indexed by etcd's permission type. */
 const TYPES = ['read', 'write', 'readwrite'] as const;

@@ -6,6 +6,7 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
+import { textFlag } from '../flag-specs.ts';
 import { clientSettings, endpointsOf, givenTimeout, PATIENT } from '../global-flags.ts';
 import { listText } from '../print/go-text.ts';
 import { SNAPSHOT_RESTORE_FLAGS } from '../utl/restore-flag-specs.ts';
@@ -21,12 +22,11 @@ export const snapshotCommand: Command = {
       use: 'save <filename>',
       short: 'Saves a snapshot of one member to a file',
       flags: [
-        {
-          name: 'consistency',
-          kind: 'text',
-          initial: 'l',
-          usage: 'l = fail unless a quorum confirms that the data is current, s = save it anyway',
-        },
+        textFlag(
+          'consistency',
+          'l = fail unless a quorum confirms that the data is current, s = save it anyway',
+          'l',
+        ),
       ],
       run: save,
     },

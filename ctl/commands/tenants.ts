@@ -9,6 +9,7 @@ import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes } from '../../lib/command-line/raw-text.ts';
+import { boolFlag } from '../flag-specs.ts';
 import { type Session, withSession } from '../global-flags.ts';
 import { quoted } from '../print/go-text.ts';
 import { limitsPrinter, quotasPrinter, tenantChangePrinter } from '../print/tenants.ts';
@@ -70,7 +71,7 @@ export const quotaCommand: Command = {
     {
       use: 'remove <prefix>',
       short: 'Removes a quota',
-      flags: [{ name: 'all', kind: 'bool', initial: 'false', usage: 'remove every quota' }],
+      flags: [boolFlag('all', 'remove every quota')],
       takesBytes: true,
       run: removeQuota,
     },

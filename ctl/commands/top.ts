@@ -8,6 +8,7 @@ import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
 import { CLUSTER_FLAG } from '../endpoints.ts';
+import { boolFlag, durationFlag, intFlag, textFlag } from '../flag-specs.ts';
 import { applyEnvironment, givenTimeout, timeoutOf, withSession } from '../global-flags.ts';
 import { Display } from '../print/display.ts';
 import type { Printer } from '../print/printer.ts';
@@ -22,34 +23,27 @@ import {
 import { askMembers, explained } from './top-members.ts';
 
 const GROUP_FLAGS: NonNullable<Command['flags']> = [
-  {
-    name: 'separator',
-    kind: 'text',
-    initial: '/',
-    usage: 'separator of the levels of a key',
-  },
-  {
-    name: 'depth',
-    kind: 'int',
-    initial: '1',
-    usage:
-      'levels below the prefix to group by; if not given, a prefix that holds nearly everything is replaced by its parts',
-  },
+  textFlag('separator', 'separator of the levels of a key', '/'),
+  intFlag(
+    'depth',
+    'levels below the prefix to group by; if not given, a prefix that holds nearly everything is replaced by its parts',
+    1,
+  ),
 ];
 
 export const topCommand: Command = {
   use: 'top <subcommand>',
   short: 'Shows hot keys, the largest prefixes and the busiest clients (etcd-ts only)',
   group: Group.cluster,
-  sharedFlags: [{ name: 'limit', kind: 'int', initial: '20', usage: 'maximum number of rows' }],
+  sharedFlags: [intFlag('limit', 'maximum number of rows', 20)],
   commands: [
     {
       use: 'keys [prefix]',
       short: 'Counts requests on each endpoint and shows the most requested keys',
       flags: [
         CLUSTER_FLAG,
-        { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
-        { name: 'sort-by', kind: 'text', initial: 'requests', usage: 'requests, bytes or time' },
+        durationFlag('duration', 'how long to count', '5s'),
+        textFlag('sort-by', 'requests, bytes or time', 'requests'),
       ],
       takesBytes: true,
       run: keys,
@@ -64,10 +58,7 @@ export const topCommand: Command = {
     {
       use: 'history [prefix]',
       short: 'Shows the prefixes and keys with the most old revisions',
-      flags: [
-        ...GROUP_FLAGS,
-        { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes or revisions' },
-      ],
+      flags: [...GROUP_FLAGS, textFlag('sort-by', 'bytes or revisions', 'bytes')],
       takesBytes: true,
       run: history,
     },
@@ -76,29 +67,16 @@ export const topCommand: Command = {
       short: 'Counts the load on each endpoint by address, certificate and user',
       flags: [
         CLUSTER_FLAG,
-        { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
-        {
-          name: 'sort-by',
-          kind: 'text',
-          initial: 'bytes',
-          usage: 'bytes, time, requests, watchers, leases or connections',
-        },
-        {
-          name: 'ports',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'show each connection of an address',
-        },
+        durationFlag('duration', 'how long to count', '5s'),
+        textFlag('sort-by', 'bytes, time, requests, watchers, leases or connections', 'bytes'),
+        boolFlag('ports', 'show each connection of an address'),
       ],
       run: clients,
     },
     {
       use: 'users',
       short: 'Counts requests on each endpoint and shows the busiest users',
-      flags: [
-        CLUSTER_FLAG,
-        { name: 'duration', kind: 'duration', initial: '2s', usage: 'how long to count' },
-      ],
+      flags: [CLUSTER_FLAG, durationFlag('duration', 'how long to count', '2s')],
       run: users,
     },
   ],

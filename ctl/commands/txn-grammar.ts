@@ -44,7 +44,7 @@ export function parseCompare(line: string): Compare {
     case 'value':
       return compareValue(key, sign, rawBytes(value));
     case 'lease':
-      return compareLease(key, sign, leaseOf(line, value));
+      return compareLease(key, sign, parsed(line, value, 16));
     default:
       throw invalid(`malformed comparison: ${line} (unknown target ${target})`);
   }
@@ -111,10 +111,6 @@ function isSign(text: string): text is CompareSign {
 
 function integerOf(line: string, text: string, base: 10 | 16): number {
   return Number(parsed(line, text, base));
-}
-
-function leaseOf(line: string, text: string): bigint {
-  return parsed(line, text, 16);
 }
 
 function parsed(line: string, text: string, base: 10 | 16): bigint {

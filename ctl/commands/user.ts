@@ -7,6 +7,7 @@ import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { askSecret } from '../../lib/command-line/terminal.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
 import { withSession } from '../global-flags.ts';
 import { roleGetPrinter } from '../print/roles.ts';
 import {
@@ -19,12 +20,11 @@ import {
   userRevokePrinter,
 } from '../print/users.ts';
 
-const INTERACTIVE: FlagSpec = {
-  name: 'interactive',
-  kind: 'bool',
-  initial: 'true',
-  usage: 'prompt for the password; false reads it as one line from standard input',
-};
+const INTERACTIVE: FlagSpec = boolFlag(
+  'interactive',
+  'prompt for the password; false reads it as one line from standard input',
+  true,
+);
 
 const WITHOUT_ONE = 'a user without one is added with --no-password';
 
@@ -38,13 +38,8 @@ export const userCommand: Command = {
       short: 'Adds a user',
       flags: [
         INTERACTIVE,
-        { name: 'new-user-password', kind: 'text', initial: '', usage: 'password of the new user' },
-        {
-          name: 'no-password',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'create a user without a password (certificate authentication)',
-        },
+        textFlag('new-user-password', 'password of the new user'),
+        boolFlag('no-password', 'create a user without a password (certificate authentication)'),
       ],
       run: add,
     },
@@ -52,14 +47,7 @@ export const userCommand: Command = {
     {
       use: 'get <user name> [options]',
       short: 'Shows the roles of a user',
-      flags: [
-        {
-          name: 'detail',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'show the permissions of the roles',
-        },
-      ],
+      flags: [boolFlag('detail', 'show the permissions of the roles')],
       run: get,
     },
     { use: 'list', short: 'Lists all users', run: list },

@@ -5,6 +5,7 @@ import type { WatchOptions } from '../../client/watch.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { rawBytes, requireUtf8 } from '../../lib/command-line/raw-text.ts';
+import { boolFlag, intFlag } from '../flag-specs.ts';
 
 export const WATCH_FLAGS: readonly FlagSpec[] = [
   {
@@ -14,20 +15,10 @@ export const WATCH_FLAGS: readonly FlagSpec[] = [
     initial: 'false',
     usage: 'read watch commands from standard input',
   },
-  { name: 'prefix', kind: 'bool', initial: 'false', usage: 'match all keys with this prefix' },
-  { name: 'rev', kind: 'int', initial: '0', usage: 'start revision (0: now)' },
-  {
-    name: 'prev-kv',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'return the previous key-value pair of each event',
-  },
-  {
-    name: 'progress-notify',
-    kind: 'bool',
-    initial: 'false',
-    usage: 'print periodic progress notifications',
-  },
+  boolFlag('prefix', 'match all keys with this prefix'),
+  intFlag('rev', 'start revision (0: now)'),
+  boolFlag('prev-kv', 'return the previous key-value pair of each event'),
+  boolFlag('progress-notify', 'print periodic progress notifications'),
 ];
 
 /** Keys from ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END. Empty means unset. */

@@ -1,7 +1,7 @@
 // `etcdutl archive status` and `etcdutl archive verify`: which times an archive of the log can
 // restore, and whether a restore really works. Neither changes the archive. Beyond etcd.
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
@@ -12,6 +12,7 @@ import { writeOut } from '../../lib/process/output.ts';
 import type { Depth, Inspection } from '../../server/archive/inspect-archive.ts';
 import { STORE_FLAGS, withBucketAt } from '../backup/bucket-flags.ts';
 import { decryptionKeys, IDENTITY_FLAG } from '../backup/key-flags.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
 import { ARCHIVE_FLAG, archiveUrl, withProgress } from './archive-replay.ts';
 
 export const archiveCommand: Command = {
@@ -29,18 +30,11 @@ export const archiveCommand: Command = {
       short: 'Restores the newest base and the log up to the head as a test',
       flags: [
         ARCHIVE_FLAG,
-        {
-          name: 'all',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'verify every base and all of the log',
-        },
-        {
-          name: 'work-dir',
-          kind: 'text',
-          initial: '',
-          usage: 'directory with room for the database twice (default: that for temporary files)',
-        },
+        boolFlag('all', 'verify every base and all of the log'),
+        textFlag(
+          'work-dir',
+          'directory with room for the database twice (default: that for temporary files)',
+        ),
         IDENTITY_FLAG,
         ...STORE_FLAGS,
       ],
@@ -53,12 +47,8 @@ async function verify(invocation: Invocation): Promise<void> {
   const { flags } = invocation;
   const parent = flags.text('work-dir') || tmpdir();
   await makeDirectories(parent);
-  const directory = await mkdtemp(join(parent, 'etcdutl-verify-'));
-  try {
-    await report(invocation, flags.bool('all') ? 'all' : 'newest', directory);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(parent, 'etcdutl-verify-'));
+  await report(invocation, flags.bool('all') ? 'all' : 'newest', directory.path);
 }
 
 async function report({ args, flags }: Invocation, depth: Depth, directory: string): Promise<void> {

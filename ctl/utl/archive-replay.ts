@@ -7,18 +7,16 @@ import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import type { RestoredDatabase } from '../../server/archive/restore.ts';
 import type { RestoreListener } from '../../server/archive/restore-base.ts';
+import { textFlag } from '../flag-specs.ts';
 import { Progress } from '../progress.ts';
 
 /** RFC 3339, as logs and Kubernetes write times. */
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 
-export const ARCHIVE_FLAG: FlagSpec = {
-  name: 'archive',
-  kind: 'text',
-  initial: '',
-  usage:
-    'archive that members wrote with --archive-url: a directory, s3://BUCKET/PREFIX or azblob://CONTAINER/PREFIX',
-};
+export const ARCHIVE_FLAG: FlagSpec = textFlag(
+  'archive',
+  'archive that members wrote with --archive-url: a directory, s3://BUCKET/PREFIX or azblob://CONTAINER/PREFIX',
+);
 
 export function archiveUrl(flags: FlagSet): string {
   const archive = flags.text('archive');

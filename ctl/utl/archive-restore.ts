@@ -9,6 +9,7 @@ import { logLine } from '../../lib/command-line/log-line.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import { STORE_FLAGS, withBucketAt } from '../backup/bucket-flags.ts';
 import { decryptionKeys, IDENTITY_FLAG } from '../backup/key-flags.ts';
+import { textFlag, uintFlag } from '../flag-specs.ts';
 import { ARCHIVE_FLAG, archiveUrl, momentOf, replayArchive } from './archive-replay.ts';
 import { RESTORE_FLAGS } from './restore-flag-specs.ts';
 import { placeFields, readRestoreFlags } from './restore-flags.ts';
@@ -19,13 +20,8 @@ export const restoreCommand: Command = {
   short: 'Restores the data of an archived cluster at any moment to a data directory',
   flags: [
     ARCHIVE_FLAG,
-    {
-      name: 'to-time',
-      kind: 'text',
-      initial: '',
-      usage: 'last moment to restore, such as 2026-12-24T14:00:00Z (default: the end)',
-    },
-    { name: 'to-revision', kind: 'uint', initial: '0', usage: 'last revision to restore' },
+    textFlag('to-time', 'last moment to restore, such as 2026-12-24T14:00:00Z (default: the end)'),
+    uintFlag('to-revision', 'last revision to restore'),
     ...RESTORE_FLAGS,
     IDENTITY_FLAG,
     ...STORE_FLAGS,

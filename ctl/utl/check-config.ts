@@ -7,20 +7,13 @@ import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { EffectiveSetting } from '../../server/cli/effective-settings.ts';
+import { boolFlag } from '../flag-specs.ts';
 import { loadMember, SETTINGS_FLAGS } from './member-settings.ts';
 
 export const checkConfigCommand: Command = {
   use: 'check-config [--config-file {file}] [--environment-file {file}] [--all] [-- {flags of the member}]',
   short: "Prints a member's settings with their sources, and fails on mistakes",
-  flags: [
-    ...SETTINGS_FLAGS,
-    {
-      name: 'all',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'also print the settings that are not set',
-    },
-  ],
+  flags: [...SETTINGS_FLAGS, boolFlag('all', 'also print the settings that are not set')],
   run: checkConfig,
 };
 

@@ -3,6 +3,7 @@ import { shorten } from '../../lib/base/message-of.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { textFlag } from '../flag-specs.ts';
 import { loadMember, SETTINGS_FLAGS } from './member-settings.ts';
 
 export const checkCommand: Command = {
@@ -10,12 +11,7 @@ export const checkCommand: Command = {
   short: "Reports what starting on an etcd member's settings and data would change or refuse",
   flags: [
     ...SETTINGS_FLAGS,
-    {
-      name: 'data-dir',
-      kind: 'text',
-      initial: '',
-      usage: 'data directory of the member (default: as its settings say)',
-    },
+    textFlag('data-dir', 'data directory of the member (default: as its settings say)'),
   ],
   run: check,
 };

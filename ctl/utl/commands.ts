@@ -15,6 +15,7 @@ import {
   IDENTITY_FLAG,
   RECIPIENT_FLAGS,
 } from '../backup/key-flags.ts';
+import { boolFlag, intFlag, textFlag } from '../flag-specs.ts';
 import { withDatabase } from './database-file.ts';
 import { isWrappedFile, saveWithKeys, unwrapInto, withPlaintext } from './encrypted-snapshot.ts';
 import { hashKv } from './hash-kv.ts';
@@ -26,15 +27,10 @@ import { restoreMade, restoreSnapshot } from './snapshot-restore.ts';
 import { snapshotStatus } from './snapshot-status.ts';
 import { dataDirOf, saveStore } from './stopped-member.ts';
 
-const WAL_DIR: FlagSpec = {
-  name: 'wal-dir',
-  kind: 'text',
-  initial: '',
-  usage: "the member's --wal-dir, if it has one",
-};
+const WAL_DIR: FlagSpec = textFlag('wal-dir', "the member's --wal-dir, if it has one");
 
 const SAVE_FLAGS: readonly FlagSpec[] = [
-  { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
+  textFlag('data-dir', 'data directory of the member'),
   WAL_DIR,
   ...RECIPIENT_FLAGS,
 ];
@@ -73,20 +69,11 @@ export const snapshotCommand: Command = {
 export const hashKvCommand: Command = {
   use: 'hashkv <filename or data directory>',
   short: 'Prints the KV history hash of a snapshot',
-  flags: [
-    { name: 'rev', kind: 'int', initial: '0', usage: 'last revision to hash (default: all)' },
-    WAL_DIR,
-    IDENTITY_FLAG,
-  ],
+  flags: [intFlag('rev', 'last revision to hash (default: all)'), WAL_DIR, IDENTITY_FLAG],
   run: showHash,
 };
 
-const DATA_DIR: FlagSpec = {
-  name: 'data-dir',
-  kind: 'text',
-  initial: '',
-  usage: 'data directory of a stopped member (required)',
-};
+const DATA_DIR: FlagSpec = textFlag('data-dir', 'data directory of a stopped member (required)');
 
 export const defragCommand: Command = {
   use: 'defrag',
@@ -103,13 +90,8 @@ export const migrateCommand: Command = {
   short: 'Marks the storage of a stopped member for another version of etcd',
   flags: [
     DATA_DIR,
-    { name: 'target-version', kind: 'text', initial: '', usage: 'version, such as 3.6 (required)' },
-    {
-      name: 'force',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'write the version even if it is unknown; not recommended',
-    },
+    textFlag('target-version', 'version, such as 3.6 (required)'),
+    boolFlag('force', 'write the version even if it is unknown; not recommended'),
   ],
   run: migrate,
 };

@@ -1,26 +1,23 @@
 // Loads a member's settings for a check, from the same file, flags and variables as its start.
 
 import { statSync } from 'node:fs';
-import { messageOf } from '../../lib/base/message-of.ts';
 import type { Invocation } from '../../lib/command-line/command.ts';
-import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { readNamedFile } from '../../lib/process/files.ts';
 import type { LogNote } from '../../server/config/config-error.ts';
 import type { LoadOutcome } from '../../server/config/config-load.ts';
 import { CONFIG_FILE_BYTES_MAX } from '../../server/config/limits.ts';
+import { textFlag } from '../flag-specs.ts';
 import type { Finding } from './dry-run.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
 
 // Node.js takes --env-file for itself, wherever it stands.
 export const SETTINGS_FLAGS: readonly FlagSpec[] = [
-  { name: 'config-file', kind: 'text', initial: '', usage: 'configuration file of the member' },
-  {
-    name: 'environment-file',
-    kind: 'text',
-    initial: '',
-    usage: "the member's variables, as in /etc/default/etcd, in place of this shell's",
-  },
+  textFlag('config-file', 'configuration file of the member'),
+  textFlag(
+    'environment-file',
+    "the member's variables, as in /etc/default/etcd, in place of this shell's",
+  ),
 ];
 
 export interface LoadedMember {
@@ -71,13 +68,9 @@ function hasVariables(path: string): boolean {
   }
 }
 
-/** A byte order mark stays, because systemd does not skip it either. Throws ExitError. */
+/** A byte order mark stays, because systemd does not skip it either. */
 function readSmallFile(path: string): string {
-  try {
-    return readNamedFile(path, CONFIG_FILE_BYTES_MAX).toString();
-  } catch (cause) {
-    throw new ExitError(Exit.error, messageOf(cause), { cause });
-  }
+  return readNamedFile(path, CONFIG_FILE_BYTES_MAX).toString();
 }
 
 function findingsOf({ level, message, fields, isAdvice = false }: LogNote): readonly Finding[] {

@@ -3,6 +3,7 @@
 import type { Command } from '../../lib/command-line/command.ts';
 import { completionCommand } from '../commands/completion.ts';
 import { versionCommand } from '../commands/version.ts';
+import { durationFlag } from '../flag-specs.ts';
 import { archiveCommand } from './archive-inspect.ts';
 import { restoreCommand } from './archive-restore.ts';
 import { checkCommand } from './check.ts';
@@ -22,12 +23,7 @@ export const ETCDUTL: Command = {
       initial: 'simple',
       usage: 'output format: simple, fields, json or table',
     },
-    {
-      name: 'timeout',
-      kind: 'duration',
-      initial: '10s',
-      usage: 'time to wait for a member that is stopping',
-    },
+    durationFlag('timeout', 'time to wait for a member that is stopping', '10s'),
   ],
   commands: [
     snapshotCommand,

@@ -19,6 +19,7 @@ import {
   passwordRequestPath,
   writePasswordRequest,
 } from '../../server/storage/password-request.ts';
+import { textFlag } from '../flag-specs.ts';
 
 const NAME_ONLY = '--user takes a name without a password, which is read from standard input';
 
@@ -26,13 +27,12 @@ export const resetPasswordCommand: Command = {
   use: 'reset-password --data-dir {data dir}',
   short: "Sets root's password at a member's next start; reads it from a prompt or a pipe",
   flags: [
-    { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of a voting member' },
-    {
-      name: 'user',
-      kind: 'text',
-      initial: 'root',
-      usage: 'user that gets the password and the role root, and is added if it is missing',
-    },
+    textFlag('data-dir', 'data directory of a voting member'),
+    textFlag(
+      'user',
+      'user that gets the password and the role root, and is added if it is missing',
+      'root',
+    ),
   ],
   run: reset,
 };

@@ -1,11 +1,10 @@
 // Derives a restored cluster's members from the flags of `etcdutl snapshot restore`, with etcd's
 // validation. etcd: server/config/config.go VerifyBootstrap, client/pkg/types/urlsmap.go.
 import { addressOf, urlsWithout } from '../../lib/base/address.ts';
-import { splitInitialCluster } from '../../lib/base/member-urls.ts';
+import { normalizeUrls, splitInitialCluster } from '../../lib/base/member-urls.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BootstrapError, initialCluster } from '../../server/cluster/bootstrap.ts';
 import type { Member } from '../../server/cluster/member.ts';
-import { checkPeerUrls } from '../peer-urls.ts';
 
 export interface RestoreFlags {
   readonly name: string;
@@ -31,11 +30,11 @@ export interface RestorePlan {
 /** Throws ExitError for flags that contradict each other. */
 export function planRestore(flags: RestoreFlags): RestorePlan {
   const { name } = flags;
-  const own = checkPeerUrls(flags.peerUrls.split(','));
+  const own = normalizeUrls(flags.peerUrls.split(','));
   const urlsOf = new Map(
     [...splitInitialCluster(flags.initialCluster)].map(([member, urls]) => [
       member,
-      checkPeerUrls(urls),
+      normalizeUrls(urls),
     ]),
   );
   const listed = urlsOf.get(name);

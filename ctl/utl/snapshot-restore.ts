@@ -104,22 +104,18 @@ async function writeMember(
   places: RestorePlaces,
 ): Promise<void> {
   const log = firstLog(plan);
-  const progress = new Progress('restoring snapshot', 'bytes');
-  try {
-    const clusterId = await withDatabase(options.snapshotPath, async (reader, file) => {
-      if (!options.skipHashCheck) checkHash(file);
-      progress.expect(file.sizeBytes());
-      const bump = options.revisionBump ?? (isSalvaged(reader) ? 'auto' : 0);
-      const rewrite = { plan, log, bump, admin: options.admin, lastRevision: 0 };
-      await writeBboltFile(`${places.snap}/db`, withProgress(buckets(reader, rewrite), progress));
-      saveRaftSnapshot(places.snap, { plan, log, reader });
-      return clusterIdOf(rewrite);
-    });
-    await writeLog(places.wal, { ...plan, clusterId }, log);
-    options.onWritten?.({ ...plan, clusterId });
-  } finally {
-    progress.end();
-  }
+  using progress = new Progress('restoring snapshot', 'bytes');
+  const clusterId = await withDatabase(options.snapshotPath, async (reader, file) => {
+    if (!options.skipHashCheck) checkHash(file);
+    progress.expect(file.sizeBytes());
+    const bump = options.revisionBump ?? (isSalvaged(reader) ? 'auto' : 0);
+    const rewrite = { plan, log, bump, admin: options.admin, lastRevision: 0 };
+    await writeBboltFile(`${places.snap}/db`, withProgress(buckets(reader, rewrite), progress));
+    saveRaftSnapshot(places.snap, { plan, log, reader });
+    return clusterIdOf(rewrite);
+  });
+  await writeLog(places.wal, { ...plan, clusterId }, log);
+  options.onWritten?.({ ...plan, clusterId });
 }
 
 /** With a number for the bump it is etcd's ID, since etcd's tool may restore other machines. */

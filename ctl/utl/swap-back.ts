@@ -29,6 +29,7 @@ import { hasStore } from '../../server/storage/rocks/opening/generation-director
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshots/snapshot-file.ts';
 import { parseSnapDatabaseName } from '../../server/storage/snap/snap-file.ts';
+import { textFlag } from '../flag-specs.ts';
 import { PROGRESS_LINE_MS } from '../limits.ts';
 import { Progress } from '../progress.ts';
 import { parseTargetVersion } from './offline-store.ts';
@@ -39,18 +40,11 @@ export const swapBackCommand: Command = {
   use: 'swap-back --data-dir {data dir} [options]',
   short: 'Converts the data directory of a stopped member for Go etcd',
   flags: [
-    {
-      name: 'data-dir',
-      kind: 'text',
-      initial: '',
-      usage: 'data directory of a stopped member (required)',
-    },
-    {
-      name: 'target-version',
-      kind: 'text',
-      initial: '',
-      usage: 'version of Go etcd, such as 3.5; refused if the cluster is too new for it',
-    },
+    textFlag('data-dir', 'data directory of a stopped member (required)'),
+    textFlag(
+      'target-version',
+      'version of Go etcd, such as 3.5; refused if the cluster is too new for it',
+    ),
   ],
   run: swapBack,
 };

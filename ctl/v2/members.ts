@@ -1,6 +1,6 @@
 // The client for /v2/members. etcd: client/v2/members.go.
 import { readObject, readString, readStrings } from '../../lib/base/json.ts';
-import { checkPeerUrls } from '../peer-urls.ts';
+import { normalizeUrls } from '../../lib/base/member-urls.ts';
 import type { V2Answer, V2Client } from './http-client.ts';
 
 export interface V2Member {
@@ -51,7 +51,7 @@ export class MembersApi {
   }
 
   #send(method: 'POST' | 'PUT', path: string, peerUrls: readonly string[]): Promise<V2Answer> {
-    const body = JSON.stringify({ peerURLs: checkPeerUrls(peerUrls) });
+    const body = JSON.stringify({ peerURLs: normalizeUrls(peerUrls) });
     return this.#client.do({ method, path, body, contentType: 'application/json' });
   }
 }
