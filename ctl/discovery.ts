@@ -1,3 +1,6 @@
+// Resolves the endpoints for --discovery-srv. etcd: etcdctl/ctlv3/command/global.go
+// endpointsFromFlagValue.
+
 import { writeError } from '../lib/process/output.ts';
 import { findClientEndpoints } from '../server/discovery/client-endpoints.ts';
 import type { SrvService } from '../server/discovery/srv-records.ts';

@@ -5,8 +5,8 @@ import type { Query } from '../use-query.ts';
 import type { RowPages } from './row-pages.ts';
 
 /**
- * The result has the error of the last page, while that is retried. A request is not aborted when the rows
- * move on: that would close its connection, at every frame of a drag.
+ * The result has the error of the last page, while that is retried. A request is not aborted when
+ * the rows move on: that would close its connection, at every frame of a drag.
  */
 export function usePages(pages: RowPages, row: number): Query<RowPages> {
   const [last, setLast] = useState<{ error?: unknown }>({});

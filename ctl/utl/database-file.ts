@@ -8,13 +8,12 @@ import { BboltError } from '../../server/storage/bbolt/page.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import type { DiskFile } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { errorText } from '../failure.ts';
 import { PACKING_HEAD_BYTES, packingAdvice } from './packing.ts';
 import { dataDirOf, withDatabaseOf } from './stopped-member.ts';
 
 /**
- * Runs `use` with the database in `path`. Throws ExitError when there is no such file or no
- * database in it. `walDir` applies to a data directory.
+ * Runs `use` with the database in `path`. Throws when there is no such file or no database in
+ * it. `walDir` applies to a data directory.
  */
 export async function withDatabase<Result>(
   path: string,
@@ -24,7 +23,9 @@ export async function withDatabase<Result>(
   const dataDir = dataDirOf(path);
   if (dataDir !== undefined)
     return withDatabaseOf(dataPaths(dataDir, walDir), (saved) => withDatabase(saved, use));
-  const file = openFile(path);
+  // Go's message for a missing file names this call.
+  statSync(path);
+  const file = NODE_FILE_SYSTEM.open(path, 'read');
   try {
     return await use(openReader(file), file);
   } catch (error) {
@@ -47,14 +48,5 @@ function openReader(file: DiskFile): BboltReader {
     const head = new Uint8Array(PACKING_HEAD_BYTES);
     file.read(head, 0);
     throw new ExitError(Exit.error, packingAdvice(head) ?? 'invalid database', { cause: error });
-  }
-}
-
-function openFile(path: string): DiskFile {
-  try {
-    statSync(path);
-    return NODE_FILE_SYSTEM.open(path, 'read');
-  } catch (error) {
-    throw new ExitError(Exit.error, errorText(error), { cause: error });
   }
 }

@@ -10,7 +10,7 @@ export interface Tokens extends TokenKeeper {
   holderOf(token: string, revision: number): Identity | undefined;
   /** Keeps a simple token from expiring while the stream is open. A revocation still ends it. */
   keepAlive?(token: string, stream: OpenStream): void;
-  /** Ends one simple token: here at once, and on the other members when they next ask for tokens. */
+  /** Ends a simple token: here at once, and on other members when they next ask for tokens. */
   end?(token: string): void;
   /** True while the member may still learn tokens from its peers, whatever their index. */
   readonly isCatchingUp?: boolean;

@@ -46,7 +46,7 @@ export async function refusalOf(trial: Trial, role: Role): Promise<string | unde
   return undefined;
 }
 
-/** Go finds an issuer by its name and key. OpenSSL also compares identifiers, and tries only one. */
+/** Go finds an issuer by name and key. OpenSSL also compares identifiers, and tries only one. */
 function isSignedByTrusted({ cert, ca }: Trial): boolean {
   const trusted = readBundle(String(ca ?? '')).filter((each) => each.ca);
   return readBundle(cert.toString()).some((own) =>

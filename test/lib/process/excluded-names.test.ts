@@ -1,5 +1,5 @@
-// A wildcard must not cover a name that its CA excludes. Debian's Go etcd is older than this rule of
-// Go's, so the table of certificates cannot have these rows.
+// A wildcard must not cover a name that its CA excludes. Debian's Go etcd is older than this rule
+// of Go's, so the table of certificates cannot have these rows.
 import { expect, it } from 'vitest';
 import { refusalOf } from '../../../server/member/sockets/trial-handshake.ts';
 import { type Made, makeCa, makeLeaf } from '../../support/certificates.ts';
