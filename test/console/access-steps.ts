@@ -68,15 +68,15 @@ export const ACCESS_STEPS: Steps = {
     await see(page, 'Role app-reader');
   },
   async 'a restricted user sees their prefixes and no errors'(stage) {
-    const { page, url, client } = stage;
+    const { page, url, members } = stage;
+    await using client = members[0].connect({ user: 'root', password: 'root' });
     const tokenNow = () => page.evaluate<string>('sessionStorage.token');
-    const token = await tokenNow();
     for (const prefix of ['/app/', '/secret/'])
-      await client.tenants.setQuota(prefix, { maxKeys: 77 }, { token });
+      await client.tenants.setQuota(prefix, { maxKeys: 77 });
     await press(page, 'Sign out');
     await signIn(page, 'alice');
     const load = () =>
-      Promise.all(['/shared/n', '/secret/n'].map((key) => client.kv.put(key, '1', { token })));
+      Promise.all(['/shared/n', '/secret/n'].map((key) => client.kv.put(key, '1')));
     const views = {
       Members: 'infra1',
       Keys: '/app/',
