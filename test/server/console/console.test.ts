@@ -9,17 +9,20 @@ import { type RequestOptions, request as secureRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { archive, availability } from '../../../console/member-notices.ts';
+import { bundleConsole } from '../../../scripts/bundle-console.ts';
 import { makeCa, makeLeaf } from '../../support/certificates.ts';
 import { type ClusterOptions, TestCluster } from '../../support/cluster.ts';
 import { freePort } from '../../support/free-ports.ts';
+import { ROOT } from '../../support/paths.ts';
 import { Tool } from '../../support/tool-process.ts';
 import { retried } from '../../support/until.ts';
 
 const WAIT = { timeout: 60_000 };
 const ALL = { prefix: '', separator: '/', depth: 1, limit: 10 };
 const folder = fs.mkdtempSync(join(tmpdir(), 'console-'));
+beforeAll(() => bundleConsole(ROOT));
 afterAll(() => fs.rmSync(folder, { recursive: true }));
 
 function write(name: string, text: string): string {
