@@ -108,7 +108,7 @@ function derivedTexts(cluster: EtcdCluster): readonly string[] {
 function contextOf(cluster: EtcdCluster): ClusterContext {
   const version = cluster.status?.targetVersion ?? '';
   const context = clusterContext(cluster, grownSpec(cluster), version, 'cluster.local');
-  return { ...context, endsStreamsByDefault: true, defaultQuotaMode: 'in-use' };
+  return { ...context, defaultQuotaMode: 'in-use' };
 }
 
 function nameOf(object: Json): string {

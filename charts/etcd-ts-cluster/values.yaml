@@ -25,6 +25,9 @@ storage: {}
 options: {}
 # -- Requests and limits of members.
 resources: {}
+# -- Used while resources is empty, unless the cluster already runs without any. Pods without requests are evicted first.
+defaultResources:
+  requests: { cpu: 100m, memory: 256Mi }
 # -- Pods of members: labels, annotations, affinity, tolerations, nodeSelector, topologySpreadConstraints,
 # priorityClassName, schedulerName, runtimeClassName, securityContext, containerSecurityContext, serviceAccountName,
 # automountServiceAccountToken, env, volumes, volumeMounts, sidecars, initContainers, probes,
@@ -32,7 +35,7 @@ resources: {}
 pod: {}
 # -- TLS: client and peer, each with auto (the default of a new cluster), secretRef, certManager, or enabled: false for plain text.
 tls: {}
-# -- Authentication: enabled, rootSecretRef.
+# -- Authentication: enabled (the default of a new cluster with auto certificates), rootSecretRef.
 auth: {}
 # -- Audit log on the standard output of each member: enabled, rules.
 audit: {}
@@ -58,8 +61,6 @@ leadership: {}
 maintenance: {}
 # -- Initial data: takeover (from a running etcd) or restore (from a backup). Otherwise kept volumes are adopted.
 bootstrap: {}
-# -- Scraping. Not supported yet: the API refuses podMonitor.
-monitoring: {}
 # -- Pause reconciliation: the operator only updates the status.
 paused: false
 

@@ -254,13 +254,15 @@ spec:
                         - in-use
                     autoCompactionMode:
                       type: string
-                      description: 'Unit of autoCompactionRetention: time (periodic) or revisions.'
+                      description: 'Unit of autoCompactionRetention: time (periodic, the default) or revisions.'
                       enum:
                         - periodic
                         - revision
                     autoCompactionRetention:
                       type: string
-                      description: 'History to keep: a duration, or a number of revisions.'
+                      description: >-
+                        History to keep: a duration, or a number of revisions. "0" keeps all
+                        (default: status.defaultCompaction, or all).
                       pattern: ^[0-9]+(m|h|s)?$
                       maxLength: 16
                     snapshotCount:
@@ -5226,12 +5228,8 @@ spec:
                       type: boolean
                       description: >-
                         Enables authentication. Only false disables it again, which keeps users and
-                        roles. Without this field it stays as the data has it.
-                    endRevokedStreams:
-                      type: boolean
-                      description: >-
-                        Affects only images up to 0.7.0; later members always end the watches of a
-                        user who loses access (default: status.endRevokedStreams).
+                        roles. Without this field it stays as the data has it, and is on in a new
+                        cluster with auto certificates.
                     rootSecretRef:
                       type: object
                       description: >-
@@ -7695,13 +7693,6 @@ spec:
                           default: true
                       required:
                         - endpoints
-                monitoring:
-                  type: object
-                  description: Scraping of metrics.
-                  properties:
-                    podMonitor:
-                      type: boolean
-                      description: Create a PodMonitor. Not supported yet.
                 paused:
                   type: boolean
                   description: 'Pauses the operator for this cluster: it only updates the status.'
@@ -7720,9 +7711,9 @@ spec:
                     <= 0 || self.storage.medium == 'Memory'
                   message: 'quotaBackendBytes is at most storage.size: the database has to fit its volume'
                 - rule: >-
-                    !has(self.options) || has(self.options.autoCompactionMode) ==
+                    !has(self.options) || !has(self.options.autoCompactionMode) ||
                     has(self.options.autoCompactionRetention)
-                  message: autoCompactionMode and autoCompactionRetention are set together
+                  message: autoCompactionMode needs autoCompactionRetention
                 - rule: >-
                     !has(self.options) || (duration(has(self.options.electionTimeout) ?
                     self.options.electionTimeout : '1s') >=
@@ -7982,12 +7973,6 @@ spec:
                     !has(self.maintenance) || !has(self.maintenance.defrag) ||
                     has(self.maintenance.defrag.from) == has(self.maintenance.defrag.until)
                   message: maintenance.defrag.from and until are set together
-                - rule: >-
-                    !(has(self.monitoring) && has(self.monitoring.podMonitor) &&
-                    self.monitoring.podMonitor)
-                  message: >-
-                    monitoring.podMonitor is not supported yet: scrape the port named metrics of
-                    Pods with the label etcd-ts.io/cluster
                 - rule: self.storage.medium == oldSelf.storage.medium
                   message: 'storage.medium cannot be changed: create a new cluster and restore into it'
             status:
@@ -8090,11 +8075,6 @@ spec:
                   type: string
                   description: Cluster ID, hexadecimal.
                   maxLength: 16
-                endRevokedStreams:
-                  type: boolean
-                  description: >-
-                    Default of spec.auth.endRevokedStreams: true unless the cluster is older than
-                    that field.
                 defaultQuota:
                   type: string
                   description: >-
@@ -8107,6 +8087,12 @@ spec:
                   description: >-
                     Default of spec.options.quotaMode: in-use, unless the cluster or its adopted
                     volumes had another default, or it was taken over.
+                  maxLength: 16
+                defaultCompaction:
+                  type: string
+                  description: >-
+                    Default of spec.options.autoCompactionRetention for a cluster that was created
+                    empty with auto certificates.
                   maxLength: 16
                 clusterToken:
                   type: string

@@ -6,10 +6,7 @@ export const AUTH_SCHEMA: Schema = record(
   "etcd's users and roles. Create users with EtcdUser objects, or with etcdctl.",
   {
     enabled: flag(
-      'Enables authentication. Only false disables it again, which keeps users and roles. Without this field it stays as the data has it.',
-    ),
-    endRevokedStreams: flag(
-      'Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams).',
+      'Enables authentication. Only false disables it again, which keeps users and roles. Without this field it stays as the data has it, and is on in a new cluster with auto certificates.',
     ),
     rootSecretRef: record(
       'A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name.',

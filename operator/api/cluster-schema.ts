@@ -125,13 +125,19 @@ const OPTIONS = record(
       'What counts toward the quota. With in-use, only data in use: no defragmentation is needed, and NOSPACE clears by itself and is also raised for a nearly full volume (default: status.defaultQuotaMode, or size).',
       { enum: ['size', 'in-use'] },
     ),
-    autoCompactionMode: text('Unit of autoCompactionRetention: time (periodic) or revisions.', {
-      enum: ['periodic', 'revision'],
-    }),
-    autoCompactionRetention: text('History to keep: a duration, or a number of revisions.', {
-      pattern: '^[0-9]+(m|h|s)?$',
-      maxLength: 16,
-    }),
+    autoCompactionMode: text(
+      'Unit of autoCompactionRetention: time (periodic, the default) or revisions.',
+      {
+        enum: ['periodic', 'revision'],
+      },
+    ),
+    autoCompactionRetention: text(
+      'History to keep: a duration, or a number of revisions. "0" keeps all (default: status.defaultCompaction, or all).',
+      {
+        pattern: '^[0-9]+(m|h|s)?$',
+        maxLength: 16,
+      },
+    ),
     snapshotCount: whole('Applied entries between two snapshots.', {
       minimum: 1,
       maximum: 10_000_000,
@@ -227,9 +233,6 @@ const SPEC_FIELDS: Readonly<Record<string, Schema>> = {
       takeover: TAKEOVER_SCHEMA,
     },
   ),
-  monitoring: record('Scraping of metrics.', {
-    podMonitor: flag('Create a PodMonitor. Not supported yet.'),
-  }),
   paused: flag('Pauses the operator for this cluster: it only updates the status.', {
     default: false,
   }),

@@ -15,7 +15,8 @@ export const ETCD_DEFAULT_QUOTA = '0';
 /** Undefined where the user has set a quota, or etcd's own default applies. */
 export function defaultQuota(cluster: EtcdCluster): string | undefined {
   const { spec, status } = cluster;
-  if (hasOwnQuota(cluster) || status?.defaultQuota === ETCD_DEFAULT_QUOTA) return undefined;
+  if (spec.options?.quotaBackendBytes !== undefined || status?.defaultQuota === ETCD_DEFAULT_QUOTA)
+    return undefined;
   const { restore, takeover } = spec.bootstrap ?? {};
   const startsEmpty = (restore ?? takeover) === undefined;
   if (status?.defaultQuota !== undefined || status?.clusterID !== undefined || !startsEmpty)
@@ -27,12 +28,4 @@ export function defaultQuota(cluster: EtcdCluster): string | undefined {
 export function quotaFor(volumeBytes: number): number {
   const bytes = Math.ceil(Math.max(volumeBytes / 2, volumeBytes - VOLUME_RESERVE_BYTES));
   return Math.min(bytes, QUOTA_BYTES_DEFAULT);
-}
-
-/** A member refuses a setting that is given both as a flag and as a variable. */
-function hasOwnQuota({ spec: { options, pod } }: EtcdCluster): boolean {
-  return (
-    options?.quotaBackendBytes !== undefined ||
-    pod?.env?.some(({ name }) => name === 'ETCD_QUOTA_BACKEND_BYTES') === true
-  );
 }

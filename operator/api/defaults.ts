@@ -25,6 +25,8 @@ export const DEFAULTS = {
   replacementsPerHour: 3,
   /** More than any cluster writes in the time since its backup. */
   bumpRevision: 1_000_000_000,
+  /** For a new cluster with users, who may not compact. */
+  compaction: '1h',
   leaderMoveAfter: '2m',
   defragMinFree: '200Mi',
   archiveInterval: '5s',
@@ -110,7 +112,6 @@ export function resolveSpec(spec: EtcdClusterSpec): ResolvedSpec {
         }),
     leadership: spec.leadership,
     audit: spec.audit,
-    endRevokedStreams: spec.auth?.endRevokedStreams,
     noSpaceRemedy: spec.maintenance?.noSpaceRemedy ?? false,
     paused: spec.paused ?? false,
   };

@@ -41,7 +41,6 @@ export interface ResolvedSpec {
     };
   };
   readonly audit?: EtcdClusterSpec['audit'];
-  readonly endRevokedStreams?: boolean | undefined;
   readonly archive?: Filled<'archive', 'interval' | 'retention' | 'verify'>;
   readonly budgetEnabled: boolean;
   readonly singleMemberEvictable: boolean;

@@ -80,8 +80,8 @@ export const ANNOTATION_ROTATE_CA = 'etcd-ts.io/rotate-ca';
 /** Fingerprint of the CAs in a Pod's files at its creation. */
 export const ANNOTATION_AUTHORITIES = 'etcd-ts.io/authorities';
 
-/** On Pods of a cluster with status.endRevokedStreams, which a restore of objects loses. */
-export const ANNOTATION_END_REVOKED_STREAMS = 'etcd-ts.io/end-revoked-streams';
+/** On Pods and claims: the record of status.defaultCompaction. */
+export const ANNOTATION_COMPACTION = 'etcd-ts.io/default-compaction';
 /** A copy of status.defaultQuotaMode. It is also set on claims and on a rolled-back EtcdCluster. */
 export const ANNOTATION_QUOTA_MODE = 'etcd-ts.io/default-quota-mode';
 /** Updated when a Pod's Secrets change, which makes the kubelet resync the Pod immediately. */

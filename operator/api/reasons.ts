@@ -242,7 +242,7 @@ export const CONDITION_REASONS = {
     'The operator cannot read all Nodes, cannot tell which of them have room, or finds free ones only in another zone. It replaces the member after six times replacement.unhealthyAfter, perhaps beside another voter.',
   // NeverCompacted
   HalfOfQuotaUsed:
-    'Writes will stop at the quota. Set options.autoCompactionMode and autoCompactionRetention, let a client compact, or raise options.quotaBackendBytes.',
+    'Writes will stop at the quota. Set options.autoCompactionRetention, let a client compact, or raise options.quotaBackendBytes.',
   // Archived
   LogArchived:
     'The log is archived up to the last seconds. The message and status.archive.restorable have the time ranges that can be restored. Nothing to do.',

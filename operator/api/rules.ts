@@ -6,7 +6,6 @@
 import { ARCHIVE_RULES } from './archive-schema.ts';
 import { AUTH_RULES } from './auth-rules.ts';
 import { AUTO_GROW_RULES } from './auto-grow-schema.ts';
-import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import { EXTRA_ARGS_RULES } from './extra-args.ts';
 import { KEY_RULES } from './key-rules.ts';
 import {
@@ -27,22 +26,6 @@ import { TLS_RULES } from './tls-rules.ts';
 import { compareVersions, versionStep } from './versions.ts';
 
 const minor = (path: string): string => `int(${path}.split('.')[1])`;
-
-/** Rejects a field whose feature is not implemented yet, rather than silently ignoring it. */
-function notYet(
-  path: string,
-  cel: string,
-  isAsked: (spec: EtcdClusterSpec) => boolean,
-  instead: string,
-): Rule {
-  return {
-    scope: 'spec',
-    path: `spec.${path}`,
-    cel: `!(${cel})`,
-    message: `${path} is not supported yet: ${instead}`,
-    holds: ({ spec }) => !isAsked(spec),
-  };
-}
 
 /** Durations can be added in CEL, not multiplied. */
 function electionCel(): string {
@@ -97,11 +80,10 @@ const SHAPE_RULES: readonly Rule[] = [
   {
     scope: 'spec',
     path: 'spec.options.autoCompactionRetention',
-    cel: '!has(self.options) || has(self.options.autoCompactionMode) == has(self.options.autoCompactionRetention)',
-    message: 'autoCompactionMode and autoCompactionRetention are set together',
+    cel: '!has(self.options) || !has(self.options.autoCompactionMode) || has(self.options.autoCompactionRetention)',
+    message: 'autoCompactionMode needs autoCompactionRetention',
     holds: ({ spec: { options } }) =>
-      (options?.autoCompactionMode === undefined) ===
-      (options?.autoCompactionRetention === undefined),
+      options?.autoCompactionMode === undefined || options.autoCompactionRetention !== undefined,
   },
   {
     scope: 'spec',
@@ -139,15 +121,6 @@ const MAINTENANCE_RULES: readonly Rule[] = [
       return (from === undefined) === (until === undefined);
     },
   },
-];
-
-const NOT_YET_RULES: readonly Rule[] = [
-  notYet(
-    'monitoring.podMonitor',
-    'has(self.monitoring) && has(self.monitoring.podMonitor) && self.monitoring.podMonitor',
-    ({ monitoring }) => monitoring?.podMonitor === true,
-    'scrape the port named metrics of Pods with the label etcd-ts.io/cluster',
-  ),
 ];
 
 const CHANGE_RULES: readonly Rule[] = [
@@ -190,6 +163,5 @@ export const RULES: readonly Rule[] = [
   ...TAKEOVER_RULES,
   ...AUTO_GROW_RULES,
   ...MAINTENANCE_RULES,
-  ...NOT_YET_RULES,
   ...CHANGE_RULES,
 ];

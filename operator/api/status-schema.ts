@@ -106,15 +106,16 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { required: ['phase', 'since'] },
   ),
   clusterID: text('Cluster ID, hexadecimal.', { maxLength: 16 }),
-  endRevokedStreams: flag(
-    'Default of spec.auth.endRevokedStreams: true unless the cluster is older than that field.',
-  ),
   defaultQuota: text(
     'Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown.',
     { maxLength: 32 },
   ),
   defaultQuotaMode: text(
     'Default of spec.options.quotaMode: in-use, unless the cluster or its adopted volumes had another default, or it was taken over.',
+    { maxLength: 16 },
+  ),
+  defaultCompaction: text(
+    'Default of spec.options.autoCompactionRetention for a cluster that was created empty with auto certificates.',
     { maxLength: 16 },
   ),
   clusterToken: text('The --initial-cluster-token of adopted members.', { maxLength: 256 }),

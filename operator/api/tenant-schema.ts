@@ -55,6 +55,9 @@ export const USAGE_SCHEMA: Schema = record('Usage on the members that answered.'
   refused: figure('Those refused by a limit or a quota.'),
   watchers: figure('Open watchers.'),
   leases: figure('Leases.'),
+  denied: text('The last keys that the user was denied, while it lacks the permission.', {
+    maxLength: 4096,
+  }),
 });
 
 const AUDIT_RULE = record('Matches the requests that meet all of its conditions.', {

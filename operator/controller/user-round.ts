@@ -5,8 +5,10 @@ import { assert } from '../../lib/base/assert.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import type { EtcdUser } from '../api/etcd-user.ts';
+import { type EtcdUser, usernameOf } from '../api/etcd-user.ts';
 import { canonicalJson } from '../api/hash.ts';
+import { parseTime } from '../api/time.ts';
+import { entryOf } from '../api/usernames.ts';
 import { type EventText, normal, warning } from '../model/action.ts';
 import type { ClusterKey, MemberEndpoint } from '../model/observed.ts';
 import type { KnownUser, UserAct, UserSecrets, UserStep } from '../model/users.ts';
@@ -30,6 +32,9 @@ import {
 import type { ControllerClock, KubePort, MemberPort } from './ports.ts';
 import { refusalOf } from './refusal.ts';
 import { endpointsOf, type RoundResult } from './round.ts';
+
+/** For so long, somebody may be setting a program up, and watching the user's denied range. */
+const NEW_USER_MS = 3_600_000;
 
 /** The Kubernetes operations for users, implemented in operator/kube. */
 export interface UserPort {
@@ -129,7 +134,7 @@ async function checkUser(ports: UserRoundPorts, work: Work): Promise<number> {
   const { uid = '' } = user.metadata;
   const last = looked.get(uid);
   // A look that cannot wait for the next round is due now.
-  const freshMs = lookMsOf(user) - USER_ROUND_MS;
+  const freshMs = lookMsOf(user, clock.nowMs()) - USER_ROUND_MS;
   const isFresh = last?.state === state && Math.abs(clock.nowMs() - last.atMs) < freshMs;
   if (isReady(user) && isFresh) return 0;
   const asked = { ...accountOf(user, hasPassword(seen)), isProbed: seen.secret.kind === 'missing' };
@@ -165,7 +170,7 @@ function stateOf(seen: KnownUser & UserSecrets, nowMs: number): string {
     problemWithTls(seen, nowMs),
     hasIssuerChanged(seen, nowMs),
   ];
-  const isNamed = seen.usernames?.includes(`${seen.user.status?.username}*`);
+  const isNamed = seen.usernames?.includes(entryOf(seen.user, usernameOf(seen.user)));
   return JSON.stringify([cluster?.status?.clusterID, secret, given, work, isNamed]);
 }
 
@@ -206,8 +211,9 @@ async function tellFailure(ports: UserRoundPorts, work: Work, cause: unknown): P
   await writeStatus(ports, work, { acts: [], status }).catch(() => undefined);
 }
 
-function lookMsOf(user: EtcdUser): number {
-  return hasTenancy(user) ? LIMITED_USER_POLL_MS : USER_POLL_MS;
+function lookMsOf(user: EtcdUser, nowMs: number): number {
+  const isNew = nowMs - (parseTime(user.metadata.creationTimestamp) ?? 0) < NEW_USER_MS;
+  return hasTenancy(user) || isNew ? LIMITED_USER_POLL_MS : USER_POLL_MS;
 }
 
 function isReady({ metadata, status }: EtcdUser): boolean {

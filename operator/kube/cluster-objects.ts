@@ -2,7 +2,6 @@
 // writes their changes, its status and its events.
 
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
-import { usernameOf } from '../api/etcd-user.ts';
 import { ANNOTATION_RESTORE, LABEL_MEMBER, RESTORE_COMPONENT } from '../api/labels.ts';
 import type { ObjectMeta } from '../api/meta.ts';
 import { budgetName, claimName, clientServiceName, headlessServiceName } from '../api/names.ts';
@@ -102,10 +101,7 @@ export class ClusterObjects {
       secrets: new Map(),
       logins: new Map(),
       ...this.#observeRestoring(cluster),
-      usernames: users.map(usernameOf),
-      hasIssuerChanged: users.some(
-        ({ status }) => status?.conditions?.[0]?.reason === 'IssuerChanged',
-      ),
+      users,
       backups: caches.EtcdBackup.ofCluster(namespace, name),
       schedules: caches.EtcdBackupSchedule.ofCluster(namespace, name),
       clusterDomain: this.#clusterDomain,

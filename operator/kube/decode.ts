@@ -62,11 +62,12 @@ export function decodeCluster(raw: unknown): EtcdCluster {
   };
 }
 
-/** Up to release 0.7.0, bootstrap.adoptVolumes asked for what every cluster now does. */
+/** Drops the fields that only earlier releases have. None of them has an effect. */
 function withoutRetired(spec: EtcdClusterSpec): EtcdClusterSpec {
-  if (!('adoptVolumes' in recordAt(spec, 'bootstrap'))) return spec;
-  const { adoptVolumes: _, ...bootstrap } = recordAt(spec, 'bootstrap');
-  return { ...spec, bootstrap };
+  const { monitoring: _, ...kept } = recordAt(spec);
+  const { adoptVolumes: __, ...bootstrap } = recordAt(spec, 'bootstrap');
+  const { endRevokedStreams: ___, ...auth } = recordAt(spec, 'auth');
+  return { ...kept, ...(spec.bootstrap && { bootstrap }), ...(spec.auth && { auth }) };
 }
 
 export function decodeMember(raw: unknown): EtcdMember {

@@ -6,10 +6,12 @@ import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { DEFAULTS } from '../api/defaults.ts';
-import type { EtcdCluster } from '../api/etcd-cluster.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../api/etcd-cluster.ts';
+import { type EtcdUser, wantedUsername } from '../api/etcd-user.ts';
 import { nextUsername, usernamesSecretOf } from '../api/usernames.ts';
+import { lastValidSpec } from '../api/valid-spec.ts';
 import { isOurRepository } from '../api/versions.ts';
-import { type Json, recordAt } from '../kube/decode.ts';
+import { decodeUser, recordAt } from '../kube/decode.ts';
 import { usernamesIn } from '../kube/usernames.ts';
 import { type LostField, lostFields, PREVIOUS_RELEASE } from './added-fields.ts';
 import { findCluster } from './clusters.ts';
@@ -57,7 +59,10 @@ export const rollBackCommand: Command = command(
     const harm = whyFieldsTooNew(lost);
     // The old operator will manage this cluster, whatever its image.
     if (harm !== undefined) throw failure(`${name} is not rolled back: ${harm}`);
+    const options = missingCompaction(cluster);
     if (!isOurRepository(repository)) {
+      if (options)
+        await workplace.patch(workplace.own(`etcdclusters/${name}`), { spec: { options } });
       return writeOut(`${name} keeps its members: ${repository} is not an image named etcd-ts\n`);
     }
     const [tag, digest] = [`v${release}`, flags.text('digest')];
@@ -72,7 +77,7 @@ export const rollBackCommand: Command = command(
     const rolled = await roll(
       workplace,
       cluster,
-      { image: { tag, digest: digest || null } },
+      { image: { tag, digest: digest || null }, ...(options && { options }) },
       flags,
     );
     if (!flags.bool('wait')) return;
@@ -83,6 +88,15 @@ export const rollBackCommand: Command = command(
     writeOut(`all members of ${name} run ${image}\n`);
   },
 );
+
+/** The previous release has a default for neither field. */
+function missingCompaction(cluster: EtcdCluster): EtcdClusterSpec['options'] {
+  const { autoCompactionMode, autoCompactionRetention } = lastValidSpec(cluster)?.options ?? {};
+  if (cluster.spec.options?.autoCompactionMode !== undefined) return undefined;
+  return autoCompactionMode && autoCompactionRetention
+    ? { autoCompactionMode, autoCompactionRetention }
+    : undefined;
+}
 
 function whyNotManaged({ spec, status }: EtcdCluster): string | undefined {
   if (spec.paused === true) return 'it is paused';
@@ -105,7 +119,7 @@ async function findLostFields(
       .filter((each) => recordAt(each, ...path)['clusterName'] === cluster.metadata.name)
       .flatMap((each) => [
         ...lostFields(kind, each),
-        ...(kind === 'EtcdUser' ? lostSuffix(each, record) : []),
+        ...(kind === 'EtcdUser' ? lostSuffix(decodeUser(each), record) : []),
       ]);
   };
   return [
@@ -116,13 +130,10 @@ async function findLostFields(
 }
 
 /** A user that still waits has no name in its status. */
-function lostSuffix(user: Json, record: readonly string[]): readonly LostField[] {
-  const { name } = recordAt(user, 'metadata');
-  const wanted = String(recordAt(user, 'spec')['username'] ?? name);
-  const username = recordAt(user, 'status')['username'] ?? nextUsername(record, wanted);
-  if (username === wanted) return [];
+function lostSuffix(user: EtcdUser, record: readonly string[]): readonly LostField[] {
+  if ((user.status?.username ?? nextUsername(record, user)) === wantedUsername(user)) return [];
   const harm = 'would admit the certificate of a deleted one of its name. Use another name';
-  return [{ place: `the EtcdUser ${name}`, harm }];
+  return [{ place: `the EtcdUser ${user.metadata.name}`, harm }];
 }
 
 function whyFieldsTooNew(lost: readonly LostField[]): string | undefined {

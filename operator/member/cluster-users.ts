@@ -90,9 +90,10 @@ export class ClusterUsers {
     signal: AbortSignal,
   ): Promise<ObservedAuth> {
     const known = this.#know(way);
-    // The cache key includes the passwords, so that a new one is tried immediately.
+    // The cache key includes the passwords, so that a new one is tried immediately, and the
+    // members, whose data is another after a restore in place.
     const passwords = accounts.map(({ secret }) => secret && this.#passwordOf(secret));
-    const asked = JSON.stringify([accounts, passwords]);
+    const asked = JSON.stringify([accounts, passwords, way.login.urls]);
     const { right } = known;
     if (right?.asked === asked && Math.abs(Date.now() - right.atMs) < USERS_AGE_MS)
       return right.auth;

@@ -26,14 +26,21 @@ export async function observeTenancy(
   const answers = await Promise.allSettled(
     urls.map((url) => tenants.usage(url, { user, signal, timeoutMs: USAGE_TIMEOUT_MS })),
   );
-  const rows = answers.flatMap((answer) =>
-    answer.status === 'fulfilled' ? answer.value.users : [],
-  );
+  const reports = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  const rows = reports.flatMap(({ users }) => users);
+  const [last] = reports.flatMap(({ denial }) => denial ?? []).sort((a, b) => b.atMs - a.atMs);
   const sum = (field: 'requests' | 'refused' | 'watchers'): number =>
     rows.reduce((total, row) => total + row[field], 0);
   return {
     limits: { requestsPerSecond, bytesPerSecond, watchers, leases },
     quotas: new Map(settings.quotas.map((quota) => [utf8Text(quota.prefix), quota])),
+    ...(last && {
+      denied: {
+        key: last.key.toHex(),
+        end: last.rangeEnd.toHex(),
+        access: last.isWrite ? 'write' : 'read',
+      },
+    }),
     usage: {
       requests: sum('requests'),
       refused: sum('refused'),

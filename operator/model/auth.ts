@@ -37,6 +37,8 @@ export interface SeenTenancy {
     QuotaSize & Readonly<Record<'usedBytes' | 'usedKeys', number>>
   >;
   readonly usage: Readonly<Record<'requests' | 'refused' | 'watchers' | 'leases', number>>;
+  /** The last range that the user lacked a permission for. */
+  readonly denied?: Permission;
 }
 
 export interface SeenAccount {

@@ -4,7 +4,7 @@
 import { RELEASE } from '../../lib/base/release.ts';
 import { followsRelease } from '../api/defaults.ts';
 import { API_VERSION, type EtcdCluster, type ResolvedSpec } from '../api/etcd-cluster.ts';
-import type { OwnerReference } from '../api/meta.ts';
+import type { OwnerReference, StringMap } from '../api/meta.ts';
 import type { MemberPlace } from '../api/names.ts';
 import { encryptionOf, openedPorts, type Surface, usedSections } from '../api/tls.ts';
 import { isOurRepository } from '../api/versions.ts';
@@ -18,10 +18,10 @@ export interface ClusterContext {
   readonly spec: ResolvedSpec;
   /** The cluster version that a takeover has pinned. */
   readonly pinnedVersion?: string | undefined;
-  /** The default of spec.auth.endRevokedStreams. */
-  readonly endsStreamsByDefault?: boolean;
   /** The default of spec.options.quotaMode. */
   readonly defaultQuotaMode?: 'in-use' | undefined;
+  /** Annotations of Pods and claims, from which a lost status gets its defaults again. */
+  readonly defaultMarks?: StringMap;
   /** The version members are started with: spec.version once it was found to be an allowed step. */
   readonly targetVersion: string;
   /** Ports that are advertised with TLS. */

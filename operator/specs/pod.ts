@@ -7,11 +7,9 @@ import type { Container, EnvVar, PassedOn, Pod, PodSpec } from '../api/kube-obje
 import {
   ANNOTATION_AUTHORITIES,
   ANNOTATION_CONFIG_HASH,
-  ANNOTATION_END_REVOKED_STREAMS,
   ANNOTATION_IMAGE,
   ANNOTATION_INITIAL_CLUSTER,
   ANNOTATION_INITIAL_CLUSTER_STATE,
-  ANNOTATION_QUOTA_MODE,
   clusterLabels,
   LABEL_CLUSTER_UID,
   LABEL_MEMBER,
@@ -37,7 +35,7 @@ import { hashedSchedulingOf, schedulingOf } from './scheduling.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
 import { takeoverEnv } from './takeover.ts';
 import { END_STREAMS_VARIABLE, tenancyEnv } from './tenancy.ts';
-import { etcdctlEnv, tlsMounts, tlsVolumes } from './tls-files.ts';
+import { etcdctlFiles, tlsMounts, tlsVolumes } from './tls-files.ts';
 
 /** Fields that are copied from spec.pod unchanged. */
 const GIVEN = [
@@ -71,7 +69,7 @@ export interface PodRequest {
 export function buildPod(context: ClusterContext, request: PodRequest): Pod {
   const { place, role, initialCluster, authorities, image = imageOf(context) } = request;
   const { pod } = context.spec;
-  const spec = podSpec(context, place, image);
+  const spec = fitToImage(context, podSpec(context, place, image));
   const [etcd, ...sidecars] = spec.containers;
   // The end of the log tells of a full disk. This is not in the fingerprint, so it rolls no Pod.
   // Audit records share that log, and must not appear in a Pod's status.
@@ -97,8 +95,9 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
         ...initialCluster,
         ...request.marks,
         ...(authorities === undefined ? {} : { [ANNOTATION_AUTHORITIES]: authorities }),
-        ...(context.endsStreamsByDefault && { [ANNOTATION_END_REVOKED_STREAMS]: 'true' }),
-        ...(context.defaultQuotaMode && { [ANNOTATION_QUOTA_MODE]: context.defaultQuotaMode }),
+        // Without it, release 0.8.0 drops END_STREAMS_VARIABLE after a rollback.
+        'etcd-ts.io/end-revoked-streams': 'true',
+        ...context.defaultMarks,
         [ANNOTATION_CONFIG_HASH]: configHash(context),
         [ANNOTATION_IMAGE]: image,
       },
@@ -106,17 +105,26 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
     },
     spec: {
       ...spec,
-      containers: [{ ...etcd, ...lastWords, env: envOf(context, etcd) }, ...sidecars],
+      containers: [{ ...etcd, ...lastWords }, ...sidecars],
       ...schedulingOf(context, request.outgoing ?? []),
     },
   };
 }
 
-/** Follows the image, since members log unknown variables. It is not in the fingerprint. */
-function envOf(context: ClusterContext, { image, env }: Container): Container['env'] {
-  if (!isOurImage(image)) return env;
-  const known = env.filter(({ name }) => !isCurrentImage(image) || name !== END_STREAMS_VARIABLE);
-  return [...etcdctlEnv(context), ...known];
+/** Members log unknown variables, so these follow the image. They are not in the fingerprint. */
+function fitToImage(context: ClusterContext, spec: PodSpec): PodSpec {
+  const [etcd, ...sidecars] = spec.containers;
+  if (!isOurImage(etcd.image)) return spec;
+  const { env = [], volumes = [], mounts = [] } = etcdctlFiles(context);
+  const known = etcd.env.filter(
+    ({ name }) => !isCurrentImage(etcd.image) || name !== END_STREAMS_VARIABLE,
+  );
+  const fitted = {
+    ...etcd,
+    env: [...env, ...known],
+    volumeMounts: [...etcd.volumeMounts, ...mounts],
+  };
+  return { ...spec, containers: [fitted, ...sidecars], volumes: [...spec.volumes, ...volumes] };
 }
 
 /**

@@ -10,7 +10,7 @@ import type { ClusterContext } from './context.ts';
 /** A pinned image of 0.7.0 needs it to end the watches of a user who loses access. */
 export const END_STREAMS_VARIABLE = 'ETCD_AUTH_END_REVOKED_STREAMS';
 
-export function tenancyEnv({ spec, endsStreamsByDefault }: ClusterContext): readonly EnvVar[] {
+export function tenancyEnv({ spec }: ClusterContext): readonly EnvVar[] {
   const { enabled = false, rules = [], whenFull } = spec.audit ?? {};
   // Sorted keys: the text is part of the Pod's fingerprint.
   const policy = canonicalJson({
@@ -21,14 +21,7 @@ export function tenancyEnv({ spec, endsStreamsByDefault }: ClusterContext): read
     // Kubernetes expands $(NAME) in a value.
     ...(enabled && { 'audit-log-path': '-', 'audit-policy': policy.replaceAll('$', '\\u0024') }),
   };
-  const isAsked =
-    (spec.endRevokedStreams ?? endsStreamsByDefault) === true ||
-    (spec.options.extraArgs ?? []).some((arg) => arg.startsWith('--auth-end-revoked-streams'));
-  const endsStreams = isAsked && !spec.pod.env?.some(({ name }) => name === END_STREAMS_VARIABLE);
-  return [
-    ...(endsStreams ? [{ name: END_STREAMS_VARIABLE, value: 'true' }] : []),
-    ...settingsAsEnv(spec, settings),
-  ];
+  return [{ name: END_STREAMS_VARIABLE, value: 'true' }, ...settingsAsEnv(spec, settings)];
 }
 
 /** Leaves out those that the user has set, since a member refuses a setting that is given twice. */
@@ -36,12 +29,9 @@ export function settingsAsEnv(
   spec: ClusterContext['spec'],
   settings: StringMap,
 ): readonly EnvVar[] {
-  const given = [
-    ...(spec.options.extraArgs ?? []).map((arg) =>
-      environmentName(arg.slice(2).split('=')[0] ?? ''),
-    ),
-    ...(spec.pod.env ?? []).map(({ name }) => name),
-  ];
+  const given = (spec.options.extraArgs ?? []).map((arg) =>
+    environmentName(arg.slice(2).split('=')[0] ?? ''),
+  );
   return Object.entries(settings)
     .map(([flag, value]) => ({ name: environmentName(flag), value }))
     .filter(({ name }) => !given.includes(name));

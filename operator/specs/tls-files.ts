@@ -1,11 +1,17 @@
 // Builds the volumes and flags for a member's certificates. The kubelet replaces the files when a
 // Secret changes, and etcd reads them at each handshake.
-import type { EnvVar, PassedOn } from '../api/kube-objects.ts';
+import type { Container, EnvVar, PassedOn, PodSpec } from '../api/kube-objects.ts';
 import { SURFACES, tlsSecretNames } from '../api/tls.ts';
 import { type ClusterContext, takesTls } from './context.ts';
 import { SECRET_FILE_MODE } from './limits.ts';
 
 const DIRECTORY = '/etc/etcd-tls';
+
+interface EtcdctlFiles {
+  readonly env?: readonly EnvVar[];
+  readonly volumes?: PodSpec['volumes'];
+  readonly mounts?: Container['volumeMounts'];
+}
 
 /** The Secrets that members need, by the name of their volume. */
 function filesOf(context: ClusterContext): Readonly<Record<string, string>> {
@@ -51,12 +57,20 @@ export function tlsMounts(
 }
 
 /**
- * Lets the etcdctl of our image call its own member without flags. ETCDCTL_CACERT and its like
- * would make every command fail that passes the flags itself.
+ * Lets the etcdctl of our image call its own member without flags, as root where the cluster has
+ * such a certificate. ETCDCTL_CACERT and its like would make every command fail that passes the
+ * flags itself. A member starts without root's Secret.
  */
-export function etcdctlEnv(context: ClusterContext): readonly EnvVar[] {
-  if (settingsOf(context).client === undefined) return [];
-  return [{ name: 'ETCD_TS_MEMBER_TLS', value: `${DIRECTORY}/tls-server` }];
+export function etcdctlFiles(context: ClusterContext): EtcdctlFiles {
+  const { client } = settingsOf(context);
+  if (client === undefined) return {};
+  const name = client.secretRef === undefined ? 'etcd-ts-root-tls' : 'tls-server';
+  const mountPath = `${DIRECTORY}/${name}`;
+  const env = [{ name: 'ETCD_TS_MEMBER_TLS', value: mountPath }];
+  if (client.secretRef !== undefined) return { env };
+  const secretName = tlsSecretNames(context.name).client;
+  const secret = { secretName, defaultMode: SECRET_FILE_MODE, optional: true };
+  return { env, volumes: [{ name, secret }], mounts: [{ name, mountPath, readOnly: true }] };
 }
 
 export function tlsArgs(context: ClusterContext): readonly string[] {

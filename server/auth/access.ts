@@ -6,6 +6,7 @@ import type { AuthStore, Rights } from './auth-store.ts';
 import type { AccessRules, Identity } from './types.ts';
 
 export class Access implements AccessRules {
+  onDenied?: (user: string, isWrite: boolean, key: Uint8Array, rangeEnd: Uint8Array) => void;
   readonly #store: AuthStore;
 
   constructor(store: AuthStore) {
@@ -21,15 +22,11 @@ export class Access implements AccessRules {
   }
 
   checkRead(identity: Identity | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
-    if (!this.#store.isEnabled) return;
-    const { isRoot, read } = this.rightsOf(identity);
-    if (!isRoot && !read.covers(key, rangeEnd)) throw new EtcdError('permissionDenied');
+    if (this.#store.isEnabled) this.#check(identity, false, key, rangeEnd);
   }
 
   checkWrite(identity: Identity | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
-    if (!this.#store.isEnabled) return;
-    const { isRoot, write } = this.rightsOf(identity);
-    if (!isRoot && !write.covers(key, rangeEnd)) throw new EtcdError('permissionDenied');
+    if (this.#store.isEnabled) this.#check(identity, true, key, rangeEnd);
   }
 
   checkAdmin(identity: Identity | undefined): void {
@@ -48,6 +45,13 @@ export class Access implements AccessRules {
   checkRevision(identity: Identity | undefined): void {
     if (!this.#store.isEnabled || identity === undefined || identity.revision === 0) return;
     if (identity.revision !== this.#store.revision) throw new EtcdError('authOldRevision');
+  }
+
+  #check(identity: Identity | undefined, isWrite: boolean, key: Uint8Array, end: Uint8Array): void {
+    const { isRoot, read, write } = this.rightsOf(identity);
+    if (isRoot || (isWrite ? write : read).covers(key, end)) return;
+    this.onDenied?.(identity?.name ?? '', isWrite, key, end);
+    throw new EtcdError('permissionDenied');
   }
 
   protected rightsOf(identity: Identity | undefined): Rights {

@@ -171,7 +171,6 @@ function sampleValue(name: string, type: string): unknown {
     backupPods: { resources: { limits: { memory: '1Gi' } } },
     maintenance: { noSpaceRemedy: true },
     bootstrap: { restore: { backupName: 'last-night' } },
-    monitoring: { podMonitor: true },
     resources: { limits: { memory: '1Gi' } },
   };
   return known[name] ?? (type === 'boolean' ? true : undefined);

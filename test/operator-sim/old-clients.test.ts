@@ -67,15 +67,16 @@ it('does not overlook a client that takes two minutes to return to a restarted m
 
 it('ends after 28 days, with a warning that names the client', () => {
   const { world, state } = held();
+  const heldMs = world.nowMs;
   world.pass(27 * DAY_MS);
   run(world);
   expect(state()).toEqual(WORKS);
   world.pass(DAY_MS);
   run(world);
   expect([state(), world.api.cluster.status.caRotation]).toEqual([ENDED, undefined]);
-  expect(world.events.filter(({ type }) => type === 'Warning')).toMatchObject([
-    { message: expect.stringContaining('cannot connect again: "coredns"') },
-  ]);
+  expect(
+    world.events.filter(({ type, atMs }) => type === 'Warning' && atMs > heldMs),
+  ).toMatchObject([{ message: expect.stringContaining('cannot connect again: "coredns"') }]);
 });
 
 it('ends before the old CA expires', () => {

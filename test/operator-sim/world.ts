@@ -226,7 +226,7 @@ export class World {
       secrets: observeSecrets(this, objects.cluster),
       logins: observeLogins(this, objects.cluster),
       ...(auth === undefined ? {} : { auth }),
-      usernames: this.users.usernames,
+      users: this.users.usernames.map((name) => ({ metadata: { name }, spec: {} })),
       ...(isReachable && { markedUsers: { kind: 'known', names: [...this.users.marks] } }),
       clusterDomain: 'cluster.local',
       memberList: isReachable ? this.#ownList() : this.#otherList(),

@@ -320,7 +320,6 @@ export const BAD_SPECS: readonly (readonly [string, EtcdClusterSpec])[] = [
     { bootstrap: { takeover: { endpoints: ['http://a:2379'] }, restore: { backupName: 'x' } } },
   ],
   ['spec.bootstrap.takeover.endpoints[0]', { bootstrap: { takeover: { endpoints: ['a:2379'] } } }],
-  ['spec.monitoring.podMonitor', { monitoring: { podMonitor: true } }],
 ];
 
 /** Where the problem is, and the specification. `kubectl apply` refuses these; others drop them. */

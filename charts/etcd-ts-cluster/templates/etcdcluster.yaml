@@ -46,7 +46,8 @@ spec:
   options:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with .Values.resources }}
+  {{- /* A cluster that runs without resources is not restarted for the default. */}}
+  {{- with .Values.resources | default (and (or (not $live) $live.spec.resources) .Values.defaultResources) }}
   resources:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -100,10 +101,6 @@ spec:
   {{- end }}
   {{- with .Values.bootstrap }}
   bootstrap:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.monitoring }}
-  monitoring:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   {{- if .Values.paused }}

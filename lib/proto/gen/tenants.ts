@@ -806,19 +806,115 @@ export function encodeUserUsage(m: UserUsage): Uint8Array {
   return out;
 }
 
+export interface Denial {
+  readonly isWrite: boolean;
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+  readonly atMs: number;
+}
+
+export function createDenial(partial: Partial<Denial> = {}): Denial {
+  return {
+    isWrite: partial.isWrite ?? false,
+    key: partial.key ?? EMPTY_BYTES,
+    rangeEnd: partial.rangeEnd ?? EMPTY_BYTES,
+    atMs: partial.atMs ?? 0,
+  };
+}
+
+/** Reads a message that ends at `end`. */
+export function readDenial(r: Reader, end: number): Denial {
+  let isWrite = false;
+  let key: Uint8Array = EMPTY_BYTES;
+  let rangeEnd: Uint8Array = EMPTY_BYTES;
+  let atMs = 0;
+  while (r.pos < end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8: {
+        isWrite = r.bool();
+        break;
+      }
+      case 18: {
+        key = r.view();
+        break;
+      }
+      case 26: {
+        rangeEnd = r.view();
+        break;
+      }
+      case 32: {
+        atMs = r.int64();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  if (r.pos !== end) throw new DecodeError('Denial: field beyond the end');
+  return { isWrite, key, rangeEnd, atMs };
+}
+
+export function decodeDenial(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): Denial {
+  return readDenial(new Reader(bytes, start, end), end);
+}
+
+export function sizeDenial(m: Denial): number {
+  let size = 0;
+  if (m.isWrite) size += 1 + 1;
+  if (m.key.length > 0) size += 1 + sizeBytes(m.key);
+  if (m.rangeEnd.length > 0) size += 1 + sizeBytes(m.rangeEnd);
+  if (m.atMs !== 0) size += 1 + sizeInt64(m.atMs);
+  return size;
+}
+
+export function writeDenial(m: Denial, out: Uint8Array, offset: number): number {
+  let o = offset;
+  if (m.isWrite) {
+    out[o++] = 8;
+    out[o++] = m.isWrite ? 1 : 0;
+  }
+  if (m.key.length > 0) {
+    out[o++] = 18;
+    o = writeBytes(m.key, out, o);
+  }
+  if (m.rangeEnd.length > 0) {
+    out[o++] = 26;
+    o = writeBytes(m.rangeEnd, out, o);
+  }
+  if (m.atMs !== 0) {
+    out[o++] = 32;
+    o = writeInt64(m.atMs, out, o);
+  }
+  return o;
+}
+
+export function encodeDenial(m: Denial): Uint8Array {
+  const out = allocateBytes(sizeDenial(m));
+  writeDenial(m, out, 0);
+  return out;
+}
+
 export interface TenantUsageResponse {
   readonly users: readonly UserUsage[];
+  readonly denial: Denial | undefined;
 }
 
 export function createTenantUsageResponse(partial: Partial<TenantUsageResponse> = {}): TenantUsageResponse {
   return {
     users: partial.users ?? [],
+    denial: partial.denial,
   };
 }
 
 /** Reads a message that ends at `end`. */
 export function readTenantUsageResponse(r: Reader, end: number): TenantUsageResponse {
   const users: UserUsage[] = [];
+  let denial: Denial | undefined;
   while (r.pos < end) {
     const tag = r.tag();
     switch (tag) {
@@ -827,12 +923,17 @@ export function readTenantUsageResponse(r: Reader, end: number): TenantUsageResp
         r.depth--;
         break;
       }
+      case 18: {
+        denial = readDenial(r, r.open());
+        r.depth--;
+        break;
+      }
       default:
         r.skip(tag);
     }
   }
   if (r.pos !== end) throw new DecodeError('TenantUsageResponse: field beyond the end');
-  return { users };
+  return { users, denial };
 }
 
 export function decodeTenantUsageResponse(
@@ -849,6 +950,10 @@ export function sizeTenantUsageResponse(m: TenantUsageResponse): number {
     const inner = sizeUserUsage(item);
     size += 1 + sizeUint32(inner) + inner;
   }
+  if (m.denial !== undefined) {
+    const inner = sizeDenial(m.denial);
+    size += 1 + sizeUint32(inner) + inner;
+  }
   return size;
 }
 
@@ -858,6 +963,11 @@ export function writeTenantUsageResponse(m: TenantUsageResponse, out: Uint8Array
     out[o++] = 10;
     o = writeUint32(sizeUserUsage(item), out, o);
     o = writeUserUsage(item, out, o);
+  }
+  if (m.denial !== undefined) {
+    out[o++] = 18;
+    o = writeUint32(sizeDenial(m.denial), out, o);
+    o = writeDenial(m.denial, out, o);
   }
   return o;
 }

@@ -54,9 +54,9 @@ export interface EtcdClusterSpec {
     readonly quotaBackendBytes?: string;
     /** What counts toward the quota. With in-use, only data in use: no defragmentation is needed, and NOSPACE clears by itself and is also raised for a nearly full volume (default: status.defaultQuotaMode, or size). */
     readonly quotaMode?: 'size' | 'in-use';
-    /** Unit of autoCompactionRetention: time (periodic) or revisions. */
+    /** Unit of autoCompactionRetention: time (periodic, the default) or revisions. */
     readonly autoCompactionMode?: 'periodic' | 'revision';
-    /** History to keep: a duration, or a number of revisions. */
+    /** History to keep: a duration, or a number of revisions. "0" keeps all (default: status.defaultCompaction, or all). */
     readonly autoCompactionRetention?: string;
     /** Applied entries between two snapshots. */
     readonly snapshotCount?: number;
@@ -235,10 +235,8 @@ export interface EtcdClusterSpec {
   };
   /** etcd's users and roles. Create users with EtcdUser objects, or with etcdctl. */
   readonly auth?: {
-    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it stays as the data has it. */
+    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it stays as the data has it, and is on in a new cluster with auto certificates. */
     readonly enabled?: boolean;
-    /** Affects only images up to 0.7.0; later members always end the watches of a user who loses access (default: status.endRevokedStreams). */
-    readonly endRevokedStreams?: boolean;
     /** A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name. */
     readonly rootSecretRef?: {
       /** Name. */
@@ -576,11 +574,6 @@ export interface EtcdClusterSpec {
       readonly pinVersion?: boolean;
     };
   };
-  /** Scraping of metrics. */
-  readonly monitoring?: {
-    /** Create a PodMonitor. Not supported yet. */
-    readonly podMonitor?: boolean;
-  };
   /** Pauses the operator for this cluster: it only updates the status. */
   readonly paused?: boolean;
 }
@@ -621,12 +614,12 @@ export interface EtcdClusterStatus {
   };
   /** Cluster ID, hexadecimal. */
   readonly clusterID?: string;
-  /** Default of spec.auth.endRevokedStreams: true unless the cluster is older than that field. */
-  readonly endRevokedStreams?: boolean;
   /** Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown. */
   readonly defaultQuota?: string;
   /** Default of spec.options.quotaMode: in-use, unless the cluster or its adopted volumes had another default, or it was taken over. */
   readonly defaultQuotaMode?: string;
+  /** Default of spec.options.autoCompactionRetention for a cluster that was created empty with auto certificates. */
+  readonly defaultCompaction?: string;
   /** The --initial-cluster-token of adopted members. */
   readonly clusterToken?: string;
   /** The spec that the operator heals from while the current one is invalid. */

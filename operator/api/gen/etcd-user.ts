@@ -88,6 +88,8 @@ export interface EtcdUserStatus {
     readonly watchers?: number;
     /** Leases. */
     readonly leases?: number;
+    /** The last keys that the user was denied, while it lacks the permission. */
+    readonly denied?: string;
   };
   /** Prefixes whose quotas this EtcdUser manages. */
   readonly quotas?: readonly {

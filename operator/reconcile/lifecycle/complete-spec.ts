@@ -10,6 +10,7 @@ import { encryptionOf, hasStarted, SURFACES, type Surface } from '../../api/tls.
 import { lastValidSpec, withValidSpec } from '../../api/valid-spec.ts';
 import type { ObservedObjects } from '../../model/observed.ts';
 import { continuedVolumes } from './kept-volumes.ts';
+import { withCompaction, withNewDefaults } from './new-cluster.ts';
 import { runningScheme } from './running-schemes.ts';
 
 type Tls = NonNullable<EtcdClusterSpec['tls']>;
@@ -26,7 +27,8 @@ export function withCompleteSpec<Seen extends ObservedObjects>(stored: Seen): Se
   const tls: Tls = { ...(isPlain && { default: 'PlainText' }), ...Object.fromEntries(sections) };
   // A rule may depend on the scheme that a port has kept.
   const valid = withValidSpec({ ...cluster, spec: { ...cluster.spec, tls } });
-  return { ...stored, ...valid, cluster: withKeptAuth(valid.cluster, stored) };
+  const seen = { ...stored, ...valid };
+  return { ...seen, cluster: withCompaction(withKeptAuth(withNewDefaults(seen), stored)) };
 }
 
 /** A port without a section keeps its scheme, and a section without a source has `auto`. */

@@ -9,7 +9,6 @@ import {
   ANNOTATION_EXPECT_EMPTY,
   ANNOTATION_INITIAL_CLUSTER,
   ANNOTATION_INITIAL_CLUSTER_STATE,
-  ANNOTATION_QUOTA_MODE,
   ANNOTATION_REFUSAL,
   ANNOTATION_REFUSED_VERSION,
   clusterLabels,
@@ -228,9 +227,7 @@ function createClaim(view: ClusterView, member: MemberView): readonly Action[] {
   const annotations = {
     ...built.metadata.annotations,
     [ANNOTATION_APPLIED_HASH]: fingerprint(built.spec),
-    ...(view.context.defaultQuotaMode && {
-      [ANNOTATION_QUOTA_MODE]: view.context.defaultQuotaMode,
-    }),
+    ...view.context.defaultMarks,
     ...(isChecked && { [ANNOTATION_EXPECT_EMPTY]: 'true' }),
   };
   const claim = { ...built, metadata: { ...built.metadata, annotations } };

@@ -18,7 +18,7 @@ export function evaluateCompaction(seen: Seen): ConditionDraft | undefined {
   const retention = spec.options?.autoCompactionRetention ?? '0';
   const remedy = /[1-9]/.test(retention)
     ? `options.autoCompactionRetention is ${retention}: shorten it or raise the quota, unless it takes effect in time`
-    : 'set options.autoCompactionMode and autoCompactionRetention, or writes will stop at the quota';
+    : 'set options.autoCompactionRetention, or writes will stop at the quota';
   const message = `over half of the quota is in use, and the history has never been compacted; ${remedy}`;
   return { type, status: 'True', reason: 'HalfOfQuotaUsed', message };
 }

@@ -32,9 +32,11 @@ function serialOf({ observed, nowMs }: ClusterView, name: string): string | unde
   const seen = observed.secrets.get(name);
   const { authority } = (seen?.kind === 'present' && seen.certificate) || {};
   const isExpected = authority !== undefined && nowMs >= renewalMsOf(authority);
-  if (!isExpected && observed.hasIssuerChanged !== true) return undefined;
-  const hasTime =
-    !observed.hasIssuerChanged && (authority?.notAfterMs ?? 0) - nowMs > ISSUER_ASKED_MS;
+  const hasChanged = observed.users?.some(
+    ({ status }) => status?.conditions?.[0]?.reason === 'IssuerChanged',
+  );
+  if (!isExpected && !hasChanged) return undefined;
+  const hasTime = !hasChanged && (authority?.notAfterMs ?? 0) - nowMs > ISSUER_ASKED_MS;
   return String(nowMs - (nowMs % (hasTime ? ISSUER_ASKED_MS : ISSUER_URGED_MS)));
 }
 

@@ -119,7 +119,7 @@ export function textOf(change: AuthCall): string {
 }
 
 /** `"/a/" to "/a0"` */
-function keysText({ key, end }: Permission): string {
+export function keysText({ key, end }: Permission): string {
   if (end === '') return text(key);
   return `${text(key)} to ${end === '00' ? 'the end' : text(end)}`;
 }

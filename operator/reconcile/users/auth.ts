@@ -19,12 +19,11 @@ import {
 } from '../../api/auth.ts';
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
-import { ANNOTATION_END_REVOKED_STREAMS, clusterLabels, LABEL_ROLE } from '../../api/labels.ts';
+import { clusterLabels, LABEL_ROLE } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type { AuthCall, ObservedAuth, ObservedLogin } from '../../model/auth.ts';
-import type { Observed } from '../../model/observed.ts';
 import { ownerOf } from '../../specs/context.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -277,8 +276,11 @@ function problemWithRootSecret({ cluster, observed }: ClusterView): Trouble | un
  * Set just before authentication is enabled, and kept until members report that it is disabled. A
  * request that still lacks its Secret is not recorded, so that a rollback takes it back.
  */
-export function authIn(view: ClusterView): Pick<EtcdClusterStatus, 'authEnabled'> {
-  const { cluster, observed, clusterId } = view;
+export function authIn(
+  view: ClusterView,
+  clusterId: string | undefined,
+): Pick<EtcdClusterStatus, 'authEnabled'> {
+  const { cluster, observed } = view;
   const isEnabled = observed.auth?.kind === 'known' ? observed.auth.isEnabled : undefined;
   const isRecorded = cluster.status?.authEnabled === true;
   const isDue = clusterId !== undefined && (isEnabled || problemWithSecret(view) === undefined);
@@ -286,13 +288,4 @@ export function authIn(view: ClusterView): Pick<EtcdClusterStatus, 'authEnabled'
     ? (isRecorded || isDue) && !isTakingOver(cluster)
     : isRecorded && isEnabled !== false;
   return isOurs ? { authEnabled: true } : {};
-}
-
-/** True for new clusters. Older ones keep their behaviour, and their Pods are not rolled for it. */
-export function endsStreamsByDefault({ cluster: { status }, pods }: Observed): boolean {
-  if (status?.endRevokedStreams === true) return true;
-  if (pods.length === 0) return status?.clusterID === undefined;
-  return pods.some(
-    ({ metadata }) => metadata.annotations?.[ANNOTATION_END_REVOKED_STREAMS] === 'true',
-  );
 }

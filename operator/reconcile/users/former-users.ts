@@ -1,16 +1,10 @@
 // Removes the users of deleted EtcdUsers that restored or adopted data has brought back, before the
 // cluster gets its ID and with it clients. An empty role marks each user that the operator manages,
-// so the mark is in every backup, and users that others have created stay. The names of EtcdUsers
-// that did not return with the cluster are retired, whether the data has them or not.
+// so the mark is in every backup, and users that others have created stay.
 
 import { hasAuth, userMarkOf, usesCommonName } from '../../api/auth.ts';
 import { LABEL_ROLE } from '../../api/labels.ts';
-import {
-  changeUsernames,
-  nextUsername,
-  usernamesSecretOf,
-  withoutSuffix,
-} from '../../api/usernames.ts';
+import { changeUsernames, entryOf, lookUp, usernamesSecretOf } from '../../api/usernames.ts';
 import { type Action, normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { ObservedObjects } from '../../model/observed.ts';
@@ -30,7 +24,7 @@ export function startsFromEarlierData(objects: ObservedObjects): boolean {
 
 export function removeFormerUsers({ observed, cluster }: ClusterView): Step | undefined {
   if (!startsFromEarlierData(observed)) return undefined;
-  const { markedUsers = { kind: 'unknown', message: 'not asked yet' }, usernames = [] } = observed;
+  const { markedUsers = { kind: 'unknown', message: 'not asked yet' }, users = [] } = observed;
   // Without spec.auth, the operator has no login for users that somebody else has enabled.
   if (markedUsers.kind === 'refused' && !hasAuth(cluster)) return undefined;
   if (markedUsers.kind !== 'known') {
@@ -50,17 +44,21 @@ export function removeFormerUsers({ observed, cluster }: ClusterView): Step | un
     return { actions: [], reason: 'Creating', message: `reading the Secret ${name}` };
   const before = (seen?.kind === 'present' && seen.usernames) || [];
   // The suffixes in a backup are all that is left of a record that went with its volumes.
-  const named = markedUsers.names.filter((each) => each.includes('~'));
-  const wanted = usernames.map(withoutSuffix);
-  const retired = [...before, ...named].map(withoutSuffix).filter((it) => !wanted.includes(it));
-  const record = changeUsernames(before, { named, retired });
-  if (seen?.kind === 'present' && seen.isOwn && record.join() !== before.join()) {
+  const suffixed = markedUsers.names.filter((each) => each.includes('~')).map((each) => `${each}*`);
+  const known = changeUsernames(suffixed, { entries: before });
+  // An EtcdUser that was applied with its cluster keeps its name, whatever its permissions are now.
+  const returned = users.flatMap((user) => {
+    const { username, isUsed } = lookUp(known, user);
+    return isUsed && user.status?.username === undefined ? entryOf(user, username) : [];
+  });
+  const record = changeUsernames(known, { entries: returned });
+  const entries = record.filter((entry) => !before.includes(entry));
+  if (seen?.kind === 'present' && seen.isOwn && entries.length > 0) {
     const event = normal('SecretUpdated', `${name}: recorded which EtcdUsers have returned`);
-    const actions = [{ kind: 'recordUsernames', name, named, retired, event } as const];
-    return { actions, reason: 'Creating', message: 'retiring the names of deleted users' };
+    const actions = [{ kind: 'recordUsernames', name, entries, event } as const];
+    return { actions, reason: 'Creating', message: 'recording the names of users' };
   }
-  // An EtcdUser that was applied again has no status yet.
-  const kept = usernames.map((each) => nextUsername(record, each));
+  const kept = users.map((user) => user.status?.username ?? lookUp(record, user).username);
   const former = markedUsers.names.filter((each) => !kept.includes(each));
   if (former.length === 0) return undefined;
   const actions = former.flatMap(callsToRemove).map((change): Action => {

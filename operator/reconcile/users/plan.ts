@@ -19,7 +19,7 @@ import {
 import type { EtcdUserStatus } from '../../api/gen/etcd-user.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
-import { changeUsernames, nextUsername, usernamesSecretOf } from '../../api/usernames.ts';
+import { changeUsernames, entryOf, nextUsername, usernamesSecretOf } from '../../api/usernames.ts';
 import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
@@ -66,7 +66,7 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   // Recorded just before the first change, so that an EtcdUser deletes only the user created for
   // it.
   if (!isRecorded) {
-    const next = nextUsername(seen.usernames ?? [], wantedUsername(user));
+    const next = nextUsername(seen.usernames ?? [], user);
     const recorded = { username: next, secretName: userSecretName(user) };
     return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
   }
@@ -103,14 +103,20 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   };
 }
 
-/** Comes before the first certificate, so that every name in one can be retired. */
+/** Comes before the first certificate, so that every name in one is in the record. */
 function recordName({ user, cluster, usernames }: ObservedUser): readonly UserAct[] {
-  if (!cluster || !usernames || !usesCommonName(cluster) || commonNameOf(user) === '') return [];
-  const named = [usernameOf(user)];
-  if (changeUsernames(usernames, { named }).join() === usernames.join()) return [];
+  if (!cluster || !usernames) return [];
+  const entries = entriesOf(user, cluster);
+  if (changeUsernames(usernames, { entries }).join() === usernames.join()) return [];
   const name = usernamesSecretOf(cluster);
-  const event = normal('SecretUpdated', `${name}: a certificate names the user ${named}`);
-  return [{ kind: 'recordUsernames', name, named, event }];
+  const event = normal('SecretUpdated', `${name}: recorded the user ${usernameOf(user)}`);
+  return [{ kind: 'recordUsernames', name, entries, event }];
+}
+
+/** Empty unless the user's certificate names it. */
+function entriesOf(user: EtcdUser, cluster: EtcdCluster): readonly string[] {
+  const isNamed = usesCommonName(cluster) && commonNameOf(user) !== '';
+  return isNamed ? [entryOf(user, usernameOf(user))] : [];
 }
 
 /** Comes first, so that no backup has the user unmarked. Alone, it is not worth ending all JWTs. */
@@ -226,9 +232,11 @@ function leave({ user, cluster, all }: KnownUser, nowMs: number): UserStep {
       return { acts: [actOf({ call: 'userDelete', user: username })], status };
     const calls = [...callsToRemove(username), ...releaseQuotas({ user, all })];
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
-    const [name, retired] = [usernamesSecretOf(cluster), [wantedUsername(user)]];
+    // Release 0.8.0 recorded no names.
+    const change = { entries: entriesOf(user, cluster), retired: username };
+    const name = usernamesSecretOf(cluster);
     const event = normal('UserChanged', `user ${username}: any certificate with this name is void`);
-    acts.push(...calls.map(actOf), { kind: 'recordUsernames', name, retired, event });
+    acts.push(...calls.map(actOf), { kind: 'recordUsernames', name, ...change, event });
   }
   const text =
     username === undefined

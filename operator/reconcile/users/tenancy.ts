@@ -7,6 +7,7 @@ import { canonicalJson } from '../../api/hash.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { AuthCall, QuotaSize } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser } from '../../model/users.ts';
+import { keysText } from './accounts.ts';
 
 export interface TenancyStep {
   readonly calls: readonly AuthCall[];
@@ -49,7 +50,12 @@ export function planTenancy({ user, all, account: { tenancy } }: ObservedUser): 
   if (canonicalJson(limits) !== canonicalJson(tenancy.limits)) {
     calls.unshift({ call: 'limitsSet', role: usernameOf(user), limits });
   }
-  const status = { usage: tenancy.usage, ...(recorded.length + wanted.length > 0 && { quotas }) };
+  const { denied } = tenancy;
+  const usage = {
+    ...tenancy.usage,
+    ...(denied && { denied: `${denied.access} ${keysText(denied)}` }),
+  };
+  const status = { usage, ...(recorded.length + wanted.length > 0 && { quotas }) };
   return { calls, status, isRecorded: wanted.every((prefix) => recorded.includes(prefix)) };
 }
 

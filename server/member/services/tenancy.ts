@@ -55,6 +55,8 @@ export function createTenancy(member: Member, memory: () => ClientMemory, logger
     queuedBytesMax: poolLimitsOf(config).requests,
   });
   const reports = new TenantReports(auth, settings, admission.users);
+  member.node.applier.access.onDenied = (user, isWrite, key, rangeEnd) =>
+    reports.noteDenial(user, { isWrite, key, rangeEnd, atMs: member.host.clock.wallMs() });
   registerTenantMetrics(registry, reports);
   const budgets = {
     memory: new FairShare(

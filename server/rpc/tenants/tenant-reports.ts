@@ -1,8 +1,8 @@
 // Reports settings and usage, of one user or of all, to the Tenants service, the console and the
 // metrics.
 
-import { compareBytes, prefixRangeEnd } from '../../../lib/base/bytes.ts';
-import type { TenantSettingsResponse, UserUsage } from '../../../lib/proto/gen/tenants.ts';
+import { compareBytes, copyBytes, prefixRangeEnd } from '../../../lib/base/bytes.ts';
+import type { Denial, TenantSettingsResponse, UserUsage } from '../../../lib/proto/gen/tenants.ts';
 import {
   type AccountLimits,
   createAccountLimits,
@@ -12,6 +12,9 @@ import type { Quota } from '../../apply/prefix-quotas.ts';
 import type { AccountKind, TenantStore } from '../../apply/tenant-store.ts';
 import type { AuthStore } from '../../auth/auth-store.ts';
 import type { Tenant } from './tenant.ts';
+
+/** Enough to recognize a key, and small enough for the status of an EtcdUser. */
+const DENIED_BYTES_MAX = 256;
 
 export class TenantReports {
   readonly #auth: AuthStore;
@@ -54,6 +57,19 @@ export class TenantReports {
 
   effectiveLimits(user: string): AccountLimits {
     return this.#settings.limitsOf(user);
+  }
+
+  noteDenial(user: string, { key, rangeEnd, ...rest }: Denial): void {
+    const tenant = this.#users.get(user);
+    const cut = (bytes: Uint8Array): Uint8Array => copyBytes(bytes.subarray(0, DENIED_BYTES_MAX));
+    if (tenant !== undefined) tenant.denial = { ...rest, key: cut(key), rangeEnd: cut(rangeEnd) };
+  }
+
+  denial(user: string): Denial | undefined {
+    const [denial, rights] = [this.#users.get(user)?.denial, this.#auth.rightsOf(user)];
+    if (denial === undefined || rights === undefined || rights.isRoot) return undefined;
+    const ranges = denial.isWrite ? rights.write : rights.read;
+    return ranges.covers(denial.key, denial.rangeEnd) ? undefined : denial;
   }
 
   /** The usage of users that have called this member since it started. */

@@ -48,8 +48,9 @@ export function createTenantService(deps: TenantServiceDeps): ServiceTable {
       whenCurrent(deps, call, () => listSettings(deps, call, user));
     }),
     '/etcdtspb.Tenants/Usage': unary((call) => {
-      const users = deps.reports.usage(queriedUser(deps, call));
-      call.respondBytes(encodeTenantUsageResponse({ users }));
+      const user = queriedUser(deps, call);
+      const [users, denial] = [deps.reports.usage(user), deps.reports.denial(user)];
+      call.respondBytes(encodeTenantUsageResponse({ users, denial }));
     }),
     '/etcdtspb.Tenants/Account': unary((call) => {
       call.respondBytes(encodeAccountResponse({ id: accountIdOf(deps, call) }));

@@ -2,7 +2,11 @@
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { ROOT_OWNER } from '../../../lib/base/fair-share.ts';
-import { type AccountLimits, createAccountLimits } from '../../../lib/proto/gen/tenants.ts';
+import {
+  type AccountLimits,
+  createAccountLimits,
+  type Denial,
+} from '../../../lib/proto/gen/tenants.ts';
 import type { CallAccount, RequestCall } from '../grpc/types.ts';
 import { PROMPT_REFUSALS_PER_SECOND, RESPONSE_UNIT_BYTES } from './limits.ts';
 import type { MessageKind, MessageTurns } from './message-turns.ts';
@@ -49,6 +53,7 @@ export class Tenant implements CallAccount {
   receivedBytes = 0;
   sentBytes = 0;
   watchers = 0;
+  denial: Denial | undefined;
   /** Cost of the requests in progress, and of those started in turn number `turn`. */
   runningCost = 0;
   turnCost = 0;

@@ -45,6 +45,8 @@ it.each(releasedResources())('the resources of %s are read whole, and are valid'
   const { running, samples } = JSON.parse(text);
   expect(samples.length).toBeGreaterThan(4);
   for (const { kind, spec, status } of [running.cluster, ...running.members, ...samples]) {
+    // It was the default of a field that has no effect.
+    delete status?.endRevokedStreams;
     const stored = status === undefined ? { spec } : { spec, status };
     const schema = SCHEMAS.get(kind) ?? {};
     expect(pruned(schema, stored)).toEqual(stored);
@@ -65,10 +67,19 @@ it('the operator never writes that default back', () => {
   expect(decodeCluster({ ...raw, status }).status).toEqual(status);
 });
 
-it('a cluster that release 0.7.0 stored with bootstrap.adoptVolumes is valid', () => {
-  const spec = { replicas: 3, bootstrap: { adoptVolumes: true } };
+it('a cluster that was stored with fields of an earlier release is valid', () => {
+  const spec = {
+    replicas: 3,
+    bootstrap: { adoptVolumes: true },
+    auth: { enabled: true, endRevokedStreams: false },
+    monitoring: { podMonitor: false },
+  };
   const raw = { metadata: { name: 'a', uid: 'u' }, spec, status: { lastValidSpec: spec } };
   const cluster = decodeCluster(raw);
   expect(validateCluster(cluster)).toEqual([]);
-  expect(cluster.status?.lastValidSpec).toEqual({ replicas: 3, bootstrap: {} });
+  expect(cluster.status?.lastValidSpec).toEqual({
+    replicas: 3,
+    bootstrap: {},
+    auth: { enabled: true },
+  });
 });

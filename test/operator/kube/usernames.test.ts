@@ -7,6 +7,7 @@ import { formatTime } from '../../../operator/api/time.ts';
 import { LoginSecrets } from '../../../operator/kube/login-secrets.ts';
 import { TlsSecrets } from '../../../operator/kube/tls-secrets.ts';
 import { UserObjects } from '../../../operator/kube/user-objects.ts';
+import { permissionsOf } from '../../../operator/reconcile/users/permissions.ts';
 import { judgeUser, planUser } from '../../../operator/reconcile/users/plan.ts';
 import { newAuthority, SECRETS, UserBench } from './user-bench.ts';
 
@@ -36,7 +37,8 @@ async function start(client) {
   async function create(spec = {}) {
     const user = { ...bench.userOf(spec), status: {} };
     for (let round = 0; round < 4; round++) {
-      const account = { ...bench.account, roles: [user.status.username] };
+      const permissions = permissionsOf(user.spec.permissions ?? []);
+      const account = { ...bench.account, roles: [user.status.username], permissions };
       const read = await objects.secretsOf(user, cluster, signal);
       const step = planUser({ user, cluster, all: [user], account, ...read }, Date.now());
       await perform(user, step.acts);
@@ -84,6 +86,26 @@ it('a user that is deleted with its cluster loses its access at once, and keeps 
   const user = await create();
   expect(await remove(user, 1000, cluster)).toEqual(['userDelete']);
   await remove(user, 5000, undefined);
+  expect((await create()).status.username).toBe('ada~2');
+});
+
+it('a user with other permissions does not get the name that one has left with its cluster', async () => {
+  const { create, remove } = await start({ auto: true });
+  await remove(await create({ permissions: [{ prefix: '/a' }] }), 5000, undefined);
+  expect((await create({ permissions: [{ prefix: '/b' }] })).status.username).toBe('ada~2');
+});
+
+it('a user of release 0.8.0 that is deleted before it is recorded loses its name', async () => {
+  const { bench, cluster, create, remove } = await start({ auto: true });
+  await remove({ ...bench.userOf({}), status: { username: 'ada' } }, 5000, cluster);
+  expect((await create()).status.username).toBe('ada~2');
+});
+
+it('a user that has given up its common name still loses its name', async () => {
+  const { cluster, create, remove } = await start({ auto: true });
+  const user = await create();
+  const spec = { ...user.spec, certificate: { omitCommonName: true } };
+  await remove({ ...user, spec }, 5000, cluster);
   expect((await create()).status.username).toBe('ada~2');
 });
 

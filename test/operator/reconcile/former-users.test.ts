@@ -8,7 +8,7 @@ import {
   LABEL_CLUSTER_UID,
   LABEL_ROLE,
 } from '../../../operator/api/labels.ts';
-import { changeUsernames } from '../../../operator/api/usernames.ts';
+import { changeUsernames, entryOf } from '../../../operator/api/usernames.ts';
 import { wantedExtras } from '../../../operator/reconcile/users/extra-keys.ts';
 import { removeFormerUsers } from '../../../operator/reconcile/users/former-users.ts';
 import { planUser } from '../../../operator/reconcile/users/plan.ts';
@@ -16,6 +16,7 @@ import { planUser } from '../../../operator/reconcile/users/plan.ts';
 const AUTH = { auth: { enabled: true, rootSecretRef: { name: 'root' } } };
 const RESTORE = { bootstrap: { restore: { backupName: 'last' } } };
 const MARKED = { kind: 'known', names: ['ada', 'bob'] };
+const ADA = { metadata: { name: 'ada' }, spec: { permissions: [{ prefix: '/a' }] } };
 const REFUSED = { kind: 'refused', message: 'permission denied' };
 const ADOPTED = {
   metadata: {
@@ -32,7 +33,7 @@ function stepOf(spec, seen = {}) {
     claims: [],
     secrets: new Map(),
     logins: new Map(),
-    usernames: ['ada'],
+    users: [ADA],
     markedUsers: MARKED,
     ...seen,
   };
@@ -50,22 +51,27 @@ it.each([
   ]);
 });
 
-function withRecord(record: string, usernames, names) {
+/** The first user that is deleted, or else the new record. */
+function withRecord(record: string, names) {
   const authority = { kind: 'present', isOwn: true, usernames: record.split(' ') };
   const secrets = new Map([['main-client-ca', authority]]);
-  const step = stepOf(RESTORE, { secrets, usernames, markedUsers: { kind: 'known', names } });
+  const step = stepOf(RESTORE, { secrets, markedUsers: { kind: 'known', names } });
   const [action] = step?.actions ?? [];
   return action?.change?.user ?? (action && changeUsernames(authority.usernames, action).join(' '));
 }
 
+const [FIRST, SECOND, THIRD] = ['ada', 'ada~2', 'ada~3'].map((name) => entryOf(ADA, name));
+
 it.each([
-  ['retires a user that has not returned', 'ada* bob*', ['ada'], ['ada', 'bob'], 'ada* bob~2'],
-  ['retires one that the backup lacks', 'ada* bob*', ['ada'], ['ada'], 'ada* bob~2'],
-  ['keeps one with a suffix that was applied again', 'ada~2*', ['ada'], ['ada~2'], undefined],
-  ['removes its predecessor from an older backup', 'ada~2*', ['ada'], ['ada'], 'ada'],
-  ['learns a suffix from a backup', 'bob~2', ['ada'], ['ada~3'], 'bob~2 ada~3*'],
-])('%s', (_name, record, usernames, names, expected) => {
-  expect(withRecord(record, usernames, names)).toBe(expected);
+  ['removes a user that has not returned yet', `${FIRST} bob*1f`, ['ada', 'bob'], 'bob'],
+  ['leaves the name of such a user in the record', `${FIRST} bob~2*1f`, ['ada'], undefined],
+  ['keeps the name of one that returns with other permissions', 'ada*1f', ['ada'], FIRST],
+  ['keeps one with a suffix that was applied again', SECOND, ['ada~2'], undefined],
+  ['removes its predecessor from an older backup', SECOND, ['ada'], 'ada'],
+  ['removes a deleted one although a new one has its name', 'ada~2', ['ada'], 'ada'],
+  ['learns a suffix from a backup', 'bob~2', ['ada~3'], `bob~2 ${THIRD}`],
+])('%s', (_name, record, names, expected) => {
+  expect(withRecord(record, names)).toBe(expected);
 });
 
 it('waits for the record of usernames', () => {

@@ -68,7 +68,7 @@ it.each([
   [20, {}, 2],
   [1, {}, 25],
   [-1, {}, 25],
-  [60, { hasIssuerChanged: true }, 25],
+  [60, { users: [{ status: { conditions: [{ reason: 'IssuerChanged' }] } }] }, 25],
 ])('with %i days left and %j, a day has %i different requests', async (days, rest, count) => {
   const at = await planner();
   const times = Array.from({ length: 49 }, (_, half) => days * DAY_MS - (half * HOUR_MS) / 2);

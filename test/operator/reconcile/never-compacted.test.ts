@@ -11,7 +11,7 @@ import { World } from '../../operator-sim/world.ts';
 
 const GIB = 2 ** 30;
 
-function clusterWith(options = {}) {
+function clusterWith(options = { autoCompactionRetention: '0' }) {
   const world = new World({ replicas: 3, version: '3.7.0', options }, new Prng(1));
   settle(world, []);
   const rest = world.observe(0);
@@ -44,7 +44,7 @@ it('appears past half of the quota, and leaves the cluster ready and untouched',
   expect(await round(GIB, false, 2 * GIB)).toMatchObject({ asked: [], note: undefined });
   const { note, asked, actions, status } = await round(GIB + 1, false, 2 * GIB);
   expect(note).toMatchObject({ status: 'True', reason: 'HalfOfQuotaUsed' });
-  expect(note.message).toContain('set options.autoCompactionMode');
+  expect(note.message).toContain('set options.autoCompactionRetention');
   expect([asked, actions]).toEqual([[atRest.leader], []]);
   expect(status.conditions.filter((each) => each !== note)).toEqual(atRest.conditions);
 });

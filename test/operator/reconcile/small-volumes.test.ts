@@ -57,7 +57,6 @@ it.each<[EtcdClusterSpec, string | undefined]>([
   [{ storage: { size: '2560Mi' } }, '1536Mi'],
   [{ storage: { size: '3Gi' } }, undefined],
   [{ storage: { size: '1Gi' }, options: { quotaBackendBytes: '1Gi' } }, '1Gi'],
-  [{ storage: { size: '1Gi' }, pod: { env: [{ name: 'ETCD_QUOTA_BACKEND_BYTES' }] } }, undefined],
 ])('a new cluster of %j has the quota %s', (spec, quota) => {
   const { cluster } = new World(spec, new Prng(1)).observe(0) as Observed;
   expect(grownSpec(cluster).options.quotaBackendBytes).toBe(quota);

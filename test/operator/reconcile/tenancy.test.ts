@@ -1,10 +1,9 @@
-// The operator's decisions about limits, quotas, the audit log and revoked streams.
+// The operator's decisions about limits, quotas and the audit log.
 
 import { expect, it } from 'vitest';
 import { parseYaml } from '../../../lib/yaml/yaml.ts';
 import { resolveSpec } from '../../../operator/api/defaults.ts';
 import { validateUser } from '../../../operator/api/etcd-user.ts';
-import { endsStreamsByDefault } from '../../../operator/reconcile/users/auth.ts';
 import { planTenancy, releaseQuotas } from '../../../operator/reconcile/users/tenancy.ts';
 import { tenancyEnv } from '../../../operator/specs/tenancy.ts';
 import { AuditPolicy } from '../../../server/rpc/audit/audit-policy.ts';
@@ -58,23 +57,8 @@ it.each([{ prefix: '/b/', maxKeys: 1 }, { prefix: '/a/' }, { prefix: '/a/', maxB
   },
 );
 
-it('ends revoked streams in new clusters only, unless the spec decides', () => {
-  const isOn = (status, pods = []) => endsStreamsByDefault({ cluster: { status }, pods });
-  expect([
-    isOn(undefined),
-    isOn({ clusterID: '1', endRevokedStreams: true }),
-    isOn({ clusterID: '1' }),
-    isOn(undefined, [{ metadata: {} }]),
-  ]).toEqual([true, true, false, false]);
-  const env = (spec) => tenancyEnv({ spec: resolveSpec(spec), endsStreamsByDefault: true });
-  expect(env({})).toEqual([{ name: 'ETCD_AUTH_END_REVOKED_STREAMS', value: 'true' }]);
-  expect(env({ auth: { endRevokedStreams: false } })).toEqual([]);
-  const extraArgs = ['--auth-end-revoked-streams'];
-  expect(env({ auth: { endRevokedStreams: false }, options: { extraArgs } })).toEqual(env({}));
-});
-
 it('passes an audit policy that Kubernetes does not expand', () => {
-  const [, { value }] = tenancyEnv({
+  const [, , { value }] = tenancyEnv({
     spec: resolveSpec({ audit: { enabled: true, rules: [{ users: ['$(HOME)'] }] } }),
   });
   expect(value).not.toContain('$');
@@ -89,7 +73,7 @@ it('passes every field of spec.audit as a member reads it', () => {
     { users, log: false },
     { kinds: ['read'], prefixes: ['/a'], log: true },
   ];
-  const [, { value }] = tenancyEnv({
+  const [, , { value }] = tenancyEnv({
     spec: resolveSpec({ audit: { enabled: true, whenFull: 'refuse', rules } }),
   });
   const policy = new AuditPolicy(parseYaml(value));

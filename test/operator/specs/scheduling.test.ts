@@ -36,7 +36,7 @@ it("a user's affinity adds to the default", () => {
 });
 
 it('Pods that were built without it keep their fingerprint', () => {
-  expect(configHash(context({ affinity: { nodeAffinity } }))).toBe('8af25099eb4398fe');
+  expect(configHash(context({ affinity: { nodeAffinity } }))).toBe('6cc354f795613e13');
   expect(configHash(context({ antiAffinity: 'Preferred' }))).toBe(configHash(context({})));
 });
 

@@ -1,6 +1,7 @@
 // Limits and quotas as clients meet them, on running members.
 
 import { expect, it, onTestFinished } from 'vitest';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import { startCluster } from '../../../server/testing/start.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { b64, failuresOf, rawConnection, sharedEtcd } from './shared-etcd.ts';
@@ -40,6 +41,20 @@ it('limits the rates of one user and names the limit', async () => {
   expect((await post('/v3/lease/keepalive', { ID: `${id}` }, token)).text).toContain('"TTL":"100"');
   await root.tenants.setLimits({ user: 'noisy' }, { requestsPerSecond: 1e6 });
   await noisy.kv.get('/noisy/b');
+});
+
+it("reports a user's last denied range until the user has the permission", async () => {
+  const { etcd, root, noisy } = await sharedEtcd();
+  const denied = async (user = 'noisy') => {
+    const { denial } = await root.tenants.usage(etcd.url, { user });
+    return denial && [denial.isWrite, ...[denial.key, denial.rangeEnd].map(utf8Text)];
+  };
+  await expect(noisy.kv.get('/noisy', { prefix: true })).rejects.toThrow('permission denied');
+  expect([await denied(), await denied('quiet')]).toEqual([[false, '/noisy', '/noisz'], undefined]);
+  await expect(noisy.kv.put('k'.repeat(1e5), '')).rejects.toThrow('permission denied');
+  expect(await denied()).toEqual([true, 'k'.repeat(256), '']);
+  await root.auth.roleGrantPermission('noisy', { key: 'k', prefix: true, type: 'write' });
+  expect(await denied()).toBeUndefined();
 });
 
 it('limits leases, also after a restart, until they expire', async () => {

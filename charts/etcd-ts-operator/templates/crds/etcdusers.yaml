@@ -342,6 +342,10 @@ spec:
                       type: integer
                       description: Leases.
                       format: int64
+                    denied:
+                      type: string
+                      description: The last keys that the user was denied, while it lacks the permission.
+                      maxLength: 4096
                 quotas:
                   type: array
                   description: Prefixes whose quotas this EtcdUser manages.
