@@ -19,6 +19,7 @@ kubectl wait --for=condition=Ready --timeout=5m etcdcluster/main`);
   const took = seconds(performance.now() - sinceMs);
   const { leader } = await space.ready('main');
   await space.kubectl('exec', String(leader), '--', 'etcdctl', 'put', 'greeting', 'hello');
+  match(await space.kubectl('exec', String(leader), '--', 'etcdctl', 'auth', 'status'), /true/);
   const pods = await podsOf(space);
   for (const lose of [() => {}, replace, loseStatus]) {
     await lose(space);
@@ -32,6 +33,8 @@ kubectl wait --for=condition=Ready --timeout=5m etcdcluster/main`);
   const helm = (flags: string) =>
     space.shell(`helm upgrade --install one charts/etcd-ts-cluster --set replicas=1 ${flags}`);
   await helm('');
+  await space.ready('one');
+  await helm('--set auth.enabled=false');
   await space.ready('one');
   await helm('--set tls.client.clientCertAuth=false,tls.client.reloadWithin=1s');
   match(await space.reason('one', 'Secured', 'PortOpen'), /"clientCertAuth":true/);

@@ -73,7 +73,7 @@ export class Features {
     return {
       replicas: 1,
       storage: { size: '1Gi' },
-      ...(auth === 'none' ? {} : { auth: { enabled: true, ...root } }),
+      auth: { enabled: auth !== 'none', ...root },
       tls: tls === 'none' ? PLAIN_TEXT : { client: port, peer: port },
       ...(age ? { backupPods: { identitySecretRef: IDENTITIES } } : {}),
       ...(quota ? { resources: RESOURCES } : {}),

@@ -5,7 +5,7 @@ import { runClosed, runStaysOpen } from './closed.ts';
 import { runApisix, runMilvus } from './consumers/chart-values.ts';
 import { runHyperShift } from './consumers/hypershift.ts';
 import { runKamaji } from './consumers/kamaji.ts';
-import { runCoreDns, runPatroni } from './consumers/programs.ts';
+import { runCoreDns, runPatroni, runProgramsUpgrade } from './consumers/programs.ts';
 import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runEncryption } from './encryption.ts';
 import { runLargeStore } from './large-store.ts';
@@ -99,6 +99,12 @@ export const PROCEDURES: readonly Job[] = [
     name: `back-to-${PREVIOUS_RELEASE}`,
     title: 'and forward again, by the manual',
     run: (space) => runRollBack(space, PREVIOUS_RELEASE),
+    isAlone: true,
+  },
+  {
+    name: 'programs-upgrade',
+    title: 'and its rollback restart neither CoreDNS nor Patroni',
+    run: runProgramsUpgrade,
     isAlone: true,
   },
   // Last, since it leaves nodes with other names.
