@@ -3,8 +3,9 @@
 // locked out, a history that is compacted unasked, or a cluster that fills up.
 import { expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
+import { findCondition } from '../../operator/api/conditions.ts';
 import { ANNOTATION_COMPACTION, LABEL_ROLE } from '../../operator/api/labels.ts';
-import { PLAIN_TEXT } from './closed.ts';
+import { openPods, PLAIN_TEXT } from './closed.ts';
 import { collectGarbage, deleteCluster } from './garbage-collector.ts';
 import { reconcile, settle } from './history.ts';
 import { RestoringWorld } from './restoring-world.ts';
@@ -60,6 +61,19 @@ it.each([
   [{ tls: { client: { ignoreCommonName: true } } }, NONE],
 ])('a new cluster of %j has %j', (spec, expected) => {
   expect(settingsOf(settled(spec))).toEqual(expected);
+});
+
+it("an edit that would take root's only login away is not applied", () => {
+  const world = settled({ replicas: 1 });
+  world.api.editSpec((spec) => ({ ...spec, tls: { client: { clientCertAuth: false } } }));
+  for (let count = 0; count < 5; count++) round(world);
+  expect(findCondition(world.api.cluster.status.conditions, 'Ready')).toMatchObject({
+    reason: 'InvalidSpec',
+    message: expect.stringContaining('auth.enabled: false'),
+  });
+  world.api.editSpec((spec) => ({ ...spec, auth: { enabled: false } }));
+  settle(world, []);
+  expect(openPods(world, 'client')).toHaveLength(1);
 });
 
 it('a restored cluster has neither', () => {

@@ -25,10 +25,12 @@ export function withCompleteSpec<Seen extends ObservedObjects>(stored: Seen): Se
   });
   const isPlain = !sections.some(([port]) => port === 'client');
   const tls: Tls = { ...(isPlain && { default: 'PlainText' }), ...Object.fromEntries(sections) };
-  // A rule may depend on the scheme that a port has kept.
-  const valid = withValidSpec({ ...cluster, spec: { ...cluster.spec, tls } });
-  const seen = { ...stored, ...valid };
-  return { ...seen, cluster: withCompaction(withKeptAuth(withNewDefaults(seen), stored)) };
+  const withTls = { ...stored, cluster: { ...cluster, spec: { ...cluster.spec, tls } } };
+  // A rule may depend on the scheme or the authentication that the cluster has kept.
+  return {
+    ...stored,
+    ...withValidSpec(withCompaction(withKeptAuth(withNewDefaults(withTls), stored))),
+  };
 }
 
 /** A port without a section keeps its scheme, and a section without a source has `auto`. */

@@ -7920,14 +7920,15 @@ spec:
                     !has(self.tls.default) || self.tls.default == "Auto")
                   message: >-
                     auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth:
-                    otherwise root cannot authenticate
+                    otherwise root cannot authenticate. Only auth.enabled: false turns
+                    authentication off
                 - rule: >-
                     !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled ||
                     has(self.auth.rootSecretRef) || !has(self.tls) || !has(self.tls.client) ||
                     !has(self.tls.client.ignoreCommonName) || !self.tls.client.ignoreCommonName
                   message: >-
                     auth.enabled with tls.client.ignoreCommonName needs auth.rootSecretRef: no
-                    certificate is root
+                    certificate is root. Only auth.enabled: false turns authentication off
                 - rule: '!has(self.archive) || has(self.archive.s3) != has(self.archive.azure)'
                   message: archive needs either s3 or azure
                 - rule: >-
