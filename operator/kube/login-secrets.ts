@@ -2,7 +2,7 @@
 // there is no informer, and passwords are passed only to operator/member.
 
 import { randomBytes } from 'node:crypto';
-import { adminsOf, ROOT } from '../api/auth.ts';
+import { possibleAdmins, ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { sourceRootOf } from '../api/takeover.ts';
 import { withoutSuffix } from '../api/usernames.ts';
@@ -53,7 +53,7 @@ export class LoginSecrets {
     const { namespace = 'default', uid } = cluster.metadata;
     const found = new Map<string, ObservedLogin>();
     const source = { user: ROOT, secret: sourceRootOf(cluster) };
-    for (const { user, secret } of [...adminsOf(cluster), source]) {
+    for (const { user, secret } of [...possibleAdmins(cluster), source]) {
       if (secret === undefined || found.has(secret)) continue;
       const place = { namespace, name: secret };
       const ageMs = ageFor(cluster, this.#reader.known(`${namespace}/${secret}`));

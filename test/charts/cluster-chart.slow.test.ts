@@ -123,9 +123,17 @@ describe('helm test', () => {
 });
 
 describe('the specification', () => {
+  it('adds no requests to limits, which would end the class Guaranteed', () => {
+    const resources = { limits: { cpu: '1', memory: '1Gi' } };
+    expect(clusterOf(render({ resources })).spec.resources).toEqual(resources);
+  });
+
   it('is left to the defaults of the API where values are empty', () => {
     const { spec } = clusterOf(render());
-    expect(spec).toEqual({ replicas: 3 });
+    expect(spec).toEqual({
+      replicas: 3,
+      resources: { requests: { cpu: '100m', memory: '256Mi' } },
+    });
     expect(resolveSpec(spec)).toMatchObject({
       version: DEFAULTS.version,
       image: { repository: DEFAULTS.repository },

@@ -9,6 +9,7 @@ import { findCondition } from '../../operator/api/conditions.ts';
 import { LABEL_RELEASED } from '../../operator/api/labels.ts';
 import { formatTime } from '../../operator/api/time.ts';
 import { seedsOr } from '../support/seeds.ts';
+import { collectGarbage } from './garbage-collector.ts';
 import { reconcile, settle } from './history.ts';
 import { BACKUP, RestoringWorld } from './restoring-world.ts';
 import { AUTH_SPEC, bringBackUsers } from './users.ts';
@@ -201,8 +202,7 @@ describe.each(POINTS)('in phase %s (seed %i)', (phase, seed) => {
     world.until(() => api.cluster === undefined && api.pods.size === 0, trace);
     expect(claimsInUse(world)).toEqual(claims);
     if (world.etcd.clusterId !== clusterID) return;
-    api.services.clear();
-    api.secrets.clear();
+    collectGarbage(world);
     api.createCluster({ replicas: 3, version: '3.7.0' }, 0);
     settle(world, trace);
     expect([world.status.clusterID, claimsInUse(world)]).toEqual([clusterID, claims]);

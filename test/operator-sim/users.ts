@@ -9,6 +9,7 @@ import {
   hasRootCertificate,
   OPERATOR_USER,
   operatorSecretName,
+  possibleAdmins,
   ROOT,
   USER_MARK_PREFIX,
   wantsAuth,
@@ -82,7 +83,7 @@ export function observeLogins({ users }: World, cluster: EtcdCluster): Map<strin
     const isOwn = owner === cluster.metadata.uid;
     return { kind: 'present', isOwn, claimUids, ...(owner === undefined && { isOrphan: true }) };
   };
-  const names = adminsOf(cluster).flatMap(({ secret }) => secret ?? []);
+  const names = possibleAdmins(cluster).flatMap(({ secret }) => secret ?? []);
   return new Map(names.map((name) => [name, look(name)]));
 }
 
