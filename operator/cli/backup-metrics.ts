@@ -15,11 +15,10 @@ export function backupMetrics(
   const size = gauge('last_size_bytes', 'Size of the last backup that was stored.');
   const duration = gauge('last_duration_seconds', 'Duration of the last successful backup.');
   const failures = gauge('failures', 'Backups that failed since the last one was stored.');
-  const byCluster = new Map<string, EtcdBackup[]>();
-  for (const backup of backups) {
-    const key = `${backup.metadata.namespace ?? 'default'}/${backup.spec.clusterName}`;
-    byCluster.set(key, [...(byCluster.get(key) ?? []), backup]);
-  }
+  const byCluster = Map.groupBy(
+    backups,
+    ({ metadata, spec }) => `${metadata.namespace ?? 'default'}/${spec.clusterName}`,
+  );
   for (const [key, all] of byCluster) {
     const [namespace = '', name = ''] = key.split('/');
     const labels = { namespace, name };

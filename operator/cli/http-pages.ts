@@ -1,6 +1,6 @@
 // The two small HTTP servers for probes and Prometheus metrics.
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import type { Address } from './flags.ts';
 
 export interface Page {
@@ -12,7 +12,6 @@ export interface Page {
 export type Pages = Readonly<Record<string, () => Page>>;
 
 export interface Listening {
-  readonly port: number;
   readonly close: () => void;
 }
 
@@ -26,25 +25,17 @@ export async function servePages(address: Address, pages: Pages): Promise<Listen
     const type = page.type ?? 'text/plain; charset=utf-8';
     response.writeHead(page.status, { 'content-type': type }).end(page.text);
   });
-  await listen(server, host, port);
-  const bound = server.address();
+  // Without a host Node listens on both families, as Go does for 0.0.0.0 too.
+  server.listen({ port, ...(host === '' || host === '0.0.0.0' ? {} : { host }) });
+  // A failed accept must not end the operator.
+  await once(
+    server.on('error', () => {}),
+    'listening',
+  );
   return {
-    port: isBound(bound) ? bound.port : port,
     close: () => {
       server.close();
       server.closeAllConnections();
     },
   };
-}
-
-function listen(server: Server, host: string, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    // Without a host Node listens on both families, as Go does for 0.0.0.0 too.
-    server.listen({ port, ...(host === '' || host === '0.0.0.0' ? {} : { host }) }, resolve);
-  });
-}
-
-function isBound(address: AddressInfo | string | null): address is AddressInfo {
-  return typeof address === 'object' && address !== null;
 }

@@ -1,7 +1,7 @@
 // The operator's entry point: the only place where it reads process.argv, process.env and signals.
+import { messageOf } from '../../lib/base/message-of.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { runMain } from '../../lib/process/run-main.ts';
-import { errorText } from '../kube/log.ts';
 import { parseFlags } from './flags.ts';
 import { openLog } from './logging.ts';
 import { tuneMemory } from './memory-tuning.ts';
@@ -31,7 +31,7 @@ async function main(): Promise<void> {
     const { runOperator } = await import('./run-operator.ts');
     process.exit(await runOperator(outcome.config, log, stop.signal));
   } catch (error) {
-    log('error', 'the operator failed', { error: errorText(error) });
+    log('error', 'the operator failed', { error: messageOf(error) });
     process.exit(1);
   }
 }

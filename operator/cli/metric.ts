@@ -33,3 +33,11 @@ export class Metric extends MetricFamily {
 function inOrder(labels: Labels): string {
   return printLabels(labels, Object.keys(labels));
 }
+
+export function counter(name: string, help: string): Metric {
+  return new Metric(name, 'counter', help);
+}
+
+export function gauge(name: string, help: string): Metric {
+  return new Metric(name, 'gauge', help);
+}

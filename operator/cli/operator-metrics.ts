@@ -1,6 +1,7 @@
 // The operator's metrics. Loop metrics have controller-runtime's names, so that dashboards for
 // other operators work. Cluster metrics begin with etcd_ts_cluster_ and are read from the cache at
 // each scrape, so they disappear with their cluster.
+
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
@@ -10,7 +11,7 @@ import { parseTime } from '../api/time.ts';
 import type { RoundResult } from '../controller/round.ts';
 import type { QueueListener, WorkQueue } from '../controller/work-queue.ts';
 import { backupMetrics } from './backup-metrics.ts';
-import { Metric } from './metric.ts';
+import { counter, gauge, Metric } from './metric.ts';
 import { userMetrics } from './user-metrics.ts';
 
 const CONTROLLERS = ['etcdcluster', 'etcdbackup', 'etcduser'] as const;
@@ -29,47 +30,43 @@ const RESULTS = {
   failed: 'error',
 } as const;
 
+interface OtherObjects {
+  readonly backups?: Iterable<EtcdBackup>;
+  readonly schedules?: Iterable<EtcdBackupSchedule>;
+  readonly users?: Iterable<EtcdUser>;
+}
+
 export class OperatorMetrics {
-  readonly #rounds: Metric;
-  readonly #errors: Metric;
-  readonly #seconds: Metric;
-  readonly #workersMax: Metric;
-  readonly #adds: Metric;
-  readonly #waited: Metric;
-  readonly #worked: Metric;
-  readonly #retries: Metric;
-  readonly #requests: Metric;
-  readonly #acts: Metric;
-  readonly #isLeader: Metric;
+  readonly #rounds = counter('controller_runtime_reconcile_total', 'Reconciles by result.');
+  readonly #errors = counter('controller_runtime_reconcile_errors_total', 'Failed reconciles.');
+  readonly #seconds = new Metric(
+    'controller_runtime_reconcile_time_seconds',
+    'histogram',
+    'Duration of reconciles.',
+    RECONCILE_BUCKETS,
+  );
+  readonly #workersMax = gauge(
+    'controller_runtime_max_concurrent_reconciles',
+    'Maximum number of concurrent reconciles.',
+  );
+  readonly #adds = counter('workqueue_adds_total', 'Additions to the queue.');
+  readonly #waited = queueSeconds(
+    'workqueue_queue_duration_seconds',
+    'Time that an item waits in the queue.',
+  );
+  readonly #worked = queueSeconds(
+    'workqueue_work_duration_seconds',
+    'Time spent processing an item.',
+  );
+  readonly #retries = counter('workqueue_retries_total', 'Retries after a failure.');
+  readonly #requests = counter('rest_client_requests_total', 'Requests to the API server.');
+  readonly #acts = counter('etcd_ts_operator_events_total', 'Events recorded, by reason.');
+  readonly #isLeader = gauge(
+    'leader_election_master_status',
+    '1 while this operator is the leader.',
+  );
 
   constructor() {
-    const queueSeconds = (name: string, help: string): Metric =>
-      new Metric(name, 'histogram', help, QUEUE_BUCKETS);
-    this.#rounds = counter('controller_runtime_reconcile_total', 'Reconciles by result.');
-    this.#errors = counter('controller_runtime_reconcile_errors_total', 'Failed reconciles.');
-    this.#seconds = new Metric(
-      'controller_runtime_reconcile_time_seconds',
-      'histogram',
-      'Duration of reconciles.',
-      RECONCILE_BUCKETS,
-    );
-    this.#workersMax = gauge(
-      'controller_runtime_max_concurrent_reconciles',
-      'Maximum number of concurrent reconciles.',
-    );
-    this.#adds = counter('workqueue_adds_total', 'Additions to the queue.');
-    this.#waited = queueSeconds(
-      'workqueue_queue_duration_seconds',
-      'Time that an item waits in the queue.',
-    );
-    this.#worked = queueSeconds(
-      'workqueue_work_duration_seconds',
-      'Time spent processing an item.',
-    );
-    this.#retries = counter('workqueue_retries_total', 'Retries after a failure.');
-    this.#requests = counter('rest_client_requests_total', 'Requests to the API server.');
-    this.#acts = counter('etcd_ts_operator_events_total', 'Events recorded, by reason.');
-    this.#isLeader = gauge('leader_election_master_status', '1 while this operator is the leader.');
     for (const controller of CONTROLLERS) {
       for (const result of ['success', 'error', 'requeue', 'requeue_after']) {
         this.#rounds.add({ controller, result }, 0);
@@ -119,15 +116,7 @@ export class OperatorMetrics {
     queue: WorkQueue,
     clusters: Iterable<EtcdCluster>,
     nowMs: number,
-    {
-      backups = [],
-      schedules = [],
-      users = [],
-    }: {
-      readonly backups?: Iterable<EtcdBackup>;
-      readonly schedules?: Iterable<EtcdBackupSchedule>;
-      readonly users?: Iterable<EtcdUser>;
-    } = {},
+    { backups = [], schedules = [], users = [] }: OtherObjects = {},
   ): string {
     const all = [
       ...[this.#rounds, this.#errors, this.#seconds, this.#workersMax],
@@ -234,10 +223,6 @@ function processMetrics(): readonly Metric[] {
   return [memory, cpu];
 }
 
-function counter(name: string, help: string): Metric {
-  return new Metric(name, 'counter', help);
-}
-
-function gauge(name: string, help: string): Metric {
-  return new Metric(name, 'gauge', help);
+function queueSeconds(name: string, help: string): Metric {
+  return new Metric(name, 'histogram', help, QUEUE_BUCKETS);
 }

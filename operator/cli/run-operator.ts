@@ -5,11 +5,12 @@
 
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
+import { aborted } from 'node:util';
 import { runBackupRound } from '../controller/backup-round.ts';
 import { Controller } from '../controller/controller.ts';
 import type { ControllerLog } from '../controller/ports.ts';
-import { RoundLoop } from '../controller/round-loop.ts';
+import { RoundLoop, type RunRound } from '../controller/round-loop.ts';
+import { type Look, runUserRound } from '../controller/user-round.ts';
 import { BackupObjects } from '../kube/backup-objects.ts';
 import { CertManager } from '../kube/cert-manager.ts';
 import { ClusterObjects } from '../kube/cluster-objects.ts';
@@ -25,14 +26,14 @@ import { hasServiceAccount, podConnection } from '../kube/own-pod.ts';
 import { pause } from '../kube/pause.ts';
 import { Rest } from '../kube/rest.ts';
 import { TlsSecrets } from '../kube/tls-secrets.ts';
+import { UserObjects } from '../kube/user-objects.ts';
 import { EtcdMembers } from '../member/etcd-members.ts';
 import { findClusterDomain } from './cluster-domain.ts';
 import type { OperatorConfig } from './flags.ts';
-import { type Listening, type Page, servePages } from './http-pages.ts';
+import { type Page, servePages } from './http-pages.ts';
 import { FLUSH_MS_MAX, STOP_MS_MAX } from './limits.ts';
 import { OperatorMetrics } from './operator-metrics.ts';
 import { SYSTEM_CLOCK } from './system-clock.ts';
-import { buildUsers, clustersWithUsers } from './user-loop.ts';
 
 const LEASE_NAME = 'etcd-ts-operator';
 const OK: Page = { status: 200, text: 'ok\n' };
@@ -74,19 +75,22 @@ export async function runOperator(
   const parts = { api, store, events, secrets, logins, members, metrics, log, config };
   const kube = buildKube(parts);
   const controller = buildController(parts, kube);
-  const users = buildUsers({ ...parts, kube }, loopLog(log));
+  const users = buildUsers(parts, kube);
   const backups = buildBackups(parts);
   const loops = [controller, backups, users];
   for (const loop of loops) loop.abort();
-  const listening = await serve(config, {
+  const probes = await servePages(config.probeAddress, {
     '/healthz': () => OK,
     // A standby is ready too: its caches are synced, and it can take over immediately.
     '/readyz': () => (store.isSynced ? OK : { status: 503, text: 'not synced\n' }),
+  });
+  const figures = await servePages(config.metricsAddress, {
     '/metrics': () => ({
       status: 200,
       type: 'text/plain; version=0.0.4; charset=utf-8',
       text: metrics.text(controller.queue, store.caches.EtcdCluster.all(), Date.now(), {
-        ...backupObjects(store),
+        backups: store.caches.EtcdBackup.all(),
+        schedules: store.caches.EtcdBackupSchedule.all(),
         users: store.caches.EtcdUser.all(),
       }),
     }),
@@ -100,16 +104,16 @@ export async function runOperator(
   });
   try {
     // A stop request does not wait for an unavailable API server.
-    await Promise.race([store.start(ended.signal), aborted(stop)]);
+    await Promise.race([store.start(ended.signal), aborted(stop, stop)]);
     if (stop.aborted) return 0;
     log('info', 'caches synced', { clusters: store.caches.EtcdCluster.size });
     const act = (): void => {
       for (const loop of loops) loop.resume();
-      for (const { metadata } of store.caches.EtcdCluster.all()) {
-        controller.enqueue({ namespace: metadata.namespace ?? 'default', name: metadata.name });
-      }
-      for (const key of store.clustersWithBackups()) backups.enqueue(key);
-      for (const key of clustersWithUsers(parts)) users.enqueue(key);
+      const { EtcdCluster, EtcdBackup, EtcdBackupSchedule, EtcdUser } = store.caches;
+      for (const key of EtcdCluster.clusters()) controller.enqueue(key);
+      for (const key of EtcdBackup.clusters()) backups.enqueue(key);
+      for (const key of EtcdBackupSchedule.clusters()) backups.enqueue(key);
+      for (const key of EtcdUser.clusters()) users.enqueue(key);
     };
     const leading = { config, loops, election, events, metrics, log, stop, act };
     while (await lead(leading)) log('error', 'the lease was lost');
@@ -117,7 +121,8 @@ export async function runOperator(
   } finally {
     ended.abort();
     members.close();
-    for (const each of listening) each.close();
+    probes?.close();
+    figures?.close();
     connection.close();
   }
 }
@@ -128,13 +133,6 @@ async function connect(kubeconfig: string | undefined): Promise<Connection> {
   if (!hasKubeconfig && hasServiceAccount()) return podConnection();
   const { openConnection } = await import('../kube/connection.ts');
   return openConnection(kubeconfig);
-}
-
-function backupObjects({ caches }: ObjectStore): {
-  readonly backups: Iterable<EtcdBackup>;
-  readonly schedules: Iterable<EtcdBackupSchedule>;
-} {
-  return { backups: caches.EtcdBackup.all(), schedules: caches.EtcdBackupSchedule.all() };
 }
 
 interface ControllerParts {
@@ -182,21 +180,33 @@ function buildController(parts: ControllerParts, kube: ClusterObjects): Controll
   });
 }
 
-/** Backups have their own loop, so that their waits do not delay work on members. */
-function buildBackups({ store, events, log, config, metrics }: ControllerParts): RoundLoop {
-  const ports = {
-    backups: new BackupObjects(store, events),
-    clock: SYSTEM_CLOCK,
-    agentImage: config.agentImage,
-  };
+function buildBackups(parts: ControllerParts): RoundLoop {
+  const backups = new BackupObjects(parts.store, parts.events);
+  const ports = { backups, clock: SYSTEM_CLOCK, agentImage: parts.config.agentImage };
+  return sideLoop(parts, 'etcdbackup', (key, signals) => runBackupRound(ports, key, signals));
+}
+
+function buildUsers(parts: ControllerParts, kube: ClusterObjects): RoundLoop {
+  const users = new UserObjects(parts);
+  const looked = new Map<string, Look>();
+  const ports = { users, kube, member: parts.members, clock: SYSTEM_CLOCK, looked };
+  return sideLoop(parts, 'etcduser', (key, signals) => runUserRound(ports, key, signals));
+}
+
+/** Backups and users have loops of their own, so that they do not delay work on members. */
+function sideLoop(
+  { log, metrics }: ControllerParts,
+  name: 'etcdbackup' | 'etcduser',
+  run: RunRound,
+): RoundLoop {
   return new RoundLoop(
     {
       clock: SYSTEM_CLOCK,
       random: Math.random,
       log: loopLog(log),
-      onRound: (_, { kind }, durationMs) => metrics.countRound(kind, durationMs, 'etcdbackup'),
+      onRound: (_, { kind }, durationMs) => metrics.countRound(kind, durationMs, name),
     },
-    (key, signals) => runBackupRound(ports, key, signals),
+    run,
   );
 }
 
@@ -229,8 +239,10 @@ async function lead(parts: Leading): Promise<boolean> {
   act();
   // Keep renewing until all rounds have ended, and release the Lease only then.
   const renewing = new AbortController();
-  const lost = config.leaderElect ? election.hold(renewing.signal) : untilStopped(renewing.signal);
-  const isLost = await Promise.race([lost, aborted(stop).then(() => false)]);
+  const lost = config.leaderElect
+    ? election.hold(renewing.signal)
+    : aborted(renewing.signal, renewing).then(() => false);
+  const isLost = await Promise.race([lost, aborted(stop, stop).then(() => false)]);
   metrics.setLeader(false);
   if (isLost) {
     for (const loop of loops) loop.abort();
@@ -244,30 +256,5 @@ async function lead(parts: Leading): Promise<boolean> {
   await lost;
   await election.release();
   log('info', 'stopped');
-  return false;
-}
-
-async function serve(
-  { probeAddress, metricsAddress }: OperatorConfig,
-  pages: Readonly<Record<string, () => Page>>,
-): Promise<readonly Listening[]> {
-  const { '/metrics': figures, ...probes } = pages;
-  const started = [
-    await servePages(probeAddress, probes),
-    await servePages(metricsAddress, figures === undefined ? {} : { '/metrics': figures }),
-  ];
-  return started.filter((each) => each !== undefined);
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
-}
-
-/** Replaces `hold` when leader election is off: resolves false when the operator stops. */
-async function untilStopped(signal: AbortSignal): Promise<boolean> {
-  await aborted(signal);
   return false;
 }

@@ -1,18 +1,17 @@
 // EtcdUser metrics, read from the objects at each scrape.
+
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
 import { parseTime } from '../api/time.ts';
-import { Metric } from './metric.ts';
+import { gauge, type Metric } from './metric.ts';
 
 export function userMetrics(users: Iterable<EtcdUser>): readonly Metric[] {
-  const ready = new Metric(
+  const ready = gauge(
     'etcd_ts_user_ready',
-    'gauge',
     '1 when an EtcdUser matches its spec in etcd, and its Secret exists.',
   );
-  const expiry = new Metric(
+  const expiry = gauge(
     'etcd_ts_user_certificate_expiry_timestamp_seconds',
-    'gauge',
     'When the certificate of an EtcdUser expires.',
   );
   for (const { metadata, spec, status } of users) {

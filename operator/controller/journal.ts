@@ -11,11 +11,7 @@ interface Entry {
 const NOTHING: Outcomes = new Map();
 
 export class Journal {
-  readonly #entries: Map<string, Entry>;
-
-  constructor() {
-    this.#entries = new Map();
-  }
+  readonly #entries: Map<string, Entry> = new Map();
 
   /** `uid` is the EtcdCluster's, so that a new cluster of the same name starts empty. */
   read(key: ClusterKey, uid: string): Outcomes {

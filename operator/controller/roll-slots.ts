@@ -6,11 +6,10 @@ import { planWithinLimit, type RollRecord } from '../reconcile/roll-limit.ts';
 
 export class RollSlots {
   readonly #slots: number;
-  readonly #entries: Map<string, RollRecord>;
+  readonly #entries: Map<string, RollRecord> = new Map();
 
   constructor(slots: number) {
     this.#slots = slots;
-    this.#entries = new Map();
   }
 
   /** The plan of a cluster within the limit. Synchronous, so two rounds never take one slot. */

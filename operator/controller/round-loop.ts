@@ -29,13 +29,13 @@ export interface LoopOptions {
   readonly onRound?: (key: ClusterKey, result: RoundResult, durationMs: number) => void;
 }
 
-type RunRound = (key: ClusterKey, signals: RoundSignals) => Promise<RoundResult>;
+export type RunRound = (key: ClusterKey, signals: RoundSignals) => Promise<RoundResult>;
 
 export class RoundLoop {
   readonly #options: LoopOptions;
   readonly #runRound: RunRound;
   readonly #queue: WorkQueue;
-  readonly #running: Set<Promise<void>>;
+  readonly #running: Set<Promise<void>> = new Set();
   /** Running rounds that no longer count as workers, because their members were slow. */
   readonly #aside: Set<string> = new Set();
   #stopping: AbortController = new AbortController();
@@ -45,7 +45,6 @@ export class RoundLoop {
     this.#options = options;
     this.#runRound = run;
     this.#queue = new WorkQueue(options.clock, () => this.#fill(), options.queueListener);
-    this.#running = new Set();
   }
 
   get queue(): WorkQueue {

@@ -25,26 +25,20 @@ export class WorkQueue {
   readonly #clock: ControllerClock;
   readonly #onDue: () => void;
   readonly #listener: QueueListener | undefined;
-  readonly #waiting: Map<string, Waiting>;
+  readonly #waiting: Map<string, Waiting> = new Map();
   /** Due keys in order, with the time when each became due. */
-  readonly #due: Map<string, number>;
+  readonly #due: Map<string, number> = new Map();
   /** Keys being processed, with their start times. */
-  readonly #working: Map<string, number>;
-  readonly #askedAgain: Set<string>;
-  readonly #failures: Map<string, number>;
-  #isClosed: boolean;
+  readonly #working: Map<string, number> = new Map();
+  readonly #askedAgain: Set<string> = new Set();
+  readonly #failures: Map<string, number> = new Map();
+  #isClosed: boolean = false;
 
   /** `onDue` is called whenever something can be taken. */
   constructor(clock: ControllerClock, onDue: () => void, listener?: QueueListener) {
     this.#clock = clock;
     this.#onDue = onDue;
     this.#listener = listener;
-    this.#waiting = new Map();
-    this.#due = new Map();
-    this.#working = new Map();
-    this.#askedAgain = new Set();
-    this.#failures = new Map();
-    this.#isClosed = false;
   }
 
   /** Keys that could be taken. */

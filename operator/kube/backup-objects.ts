@@ -1,12 +1,14 @@
 // Implements the BackupPort of operator/controller: reads a cluster's backup objects from the
 // caches, and writes their changes, statuses and events.
+
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EventText } from '../model/action.ts';
 import type { BackupAct, ObservedBackups } from '../model/backups.ts';
 import type { ClusterKey } from '../model/observed.ts';
 import type { EventRecorder } from './event-recorder.ts';
-import { KubeError } from './kube-error.ts';
+import { unlessThere } from './kube-error.ts';
 import type { ObjectStore } from './object-store.ts';
+import { refOf } from './object-writer.ts';
 
 export class BackupObjects {
   readonly #store: ObjectStore;
@@ -52,12 +54,6 @@ export class BackupObjects {
 
   recordEvent(subject: EtcdBackup | EtcdBackupSchedule, event: EventText): void {
     const { apiVersion, kind, metadata } = subject;
-    const { name, namespace = 'default', uid = '' } = metadata;
-    this.#events.record({ apiVersion, kind, namespace, name, uid }, event);
+    this.#events.record({ apiVersion, kind, ...refOf(metadata) }, event);
   }
-}
-
-/** Names are deterministic, so an existing object means that the same work was already started. */
-function unlessThere(error: unknown): void {
-  if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
 }

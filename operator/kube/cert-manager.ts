@@ -1,14 +1,16 @@
 // Reads and applies cert-manager Certificates. cert-manager may be installed or removed while the
 // operator runs, so they are polled instead of watched.
+
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
 import { requestsOf } from '../api/tls.ts';
 import type { CertificateRequest, ObservedRequest } from '../model/cert-manager.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { FOREIGN, KubeError } from './kube-error.ts';
-import { errorText } from './log.ts';
+import { FOREIGN, KubeError, unlessMissing } from './kube-error.ts';
 import type { Place } from './resource.ts';
+import { ownerUidOf } from './secret-reader.ts';
 
 const API_VERSION = 'cert-manager.io/v1';
 
@@ -41,7 +43,7 @@ export class CertManager {
     try {
       return await this.#look({ ...placeOf(namespace), name }, ownerUid, signal);
     } catch (error) {
-      return { kind: 'unknown', message: errorText(error) };
+      return { kind: 'unknown', message: messageOf(error) };
     }
   }
 
@@ -58,33 +60,22 @@ export class CertManager {
   }
 
   async #look(place: Place, ownerUid: string, signal: AbortSignal): Promise<ObservedRequest> {
-    try {
-      return decodeRequest(await this.#api.get(place, signal), ownerUid);
-    } catch (error) {
-      if (!(error instanceof KubeError && error.isNotFound)) throw error;
-      // The API server returns 404 both for a missing object and for a missing API.
-      return (await this.#isInstalled(signal)) ? { kind: 'missing' } : { kind: 'notInstalled' };
-    }
-  }
-
-  async #isInstalled(signal: AbortSignal): Promise<boolean> {
-    try {
-      const api = recordAt({ api: await this.#api.getPath(`/apis/${API_VERSION}`, signal) }, 'api');
-      return listAt(api, 'resources').some(({ name }) => name === 'certificates');
-    } catch (error) {
-      if (error instanceof KubeError && error.isNotFound) return false;
-      throw error;
-    }
+    const raw = await this.#api.get(place, signal).catch(unlessMissing);
+    if (raw !== undefined) return decodeRequest(raw, ownerUid);
+    // The API server returns 404 both for a missing object and for a missing API.
+    const api = await this.#api.getPath(`/apis/${API_VERSION}`, signal).catch(unlessMissing);
+    const isInstalled = listAt(recordAt(api), 'resources').some(
+      ({ name }) => name === 'certificates',
+    );
+    return { kind: isInstalled ? 'missing' : 'notInstalled' };
   }
 }
 
 function decodeRequest(raw: unknown, ownerUid: string): ObservedRequest {
-  const metadata = recordAt(raw, 'metadata');
-  const owner = listAt(metadata, 'ownerReferences').find(({ controller }) => controller === true);
-  const template = textAt(recordAt(metadata, 'annotations'), ANNOTATION_APPLIED_HASH);
+  const template = textAt(recordAt(raw, 'metadata', 'annotations'), ANNOTATION_APPLIED_HASH);
   return {
     kind: 'present',
-    isOwn: textAt(owner ?? {}, 'uid') === ownerUid,
+    isOwn: ownerUidOf(raw) === ownerUid,
     ...(template === undefined ? {} : { template }),
     problem: problemOf(listAt(recordAt(raw, 'status'), 'conditions')),
   };

@@ -150,16 +150,18 @@ function decodePodStatus(status: Json): PodStatus {
   };
 }
 
+/** In startup order. */
+function containersOf(status: Json): readonly Json[] {
+  return [...listAt(status, 'initContainerStatuses'), ...listAt(status, 'containerStatuses')];
+}
+
 const OUT_OF_MEMORY = 'OOMKilled: raise its memory limit';
 
 /**
  * The termination message and exit code of the backup container, which may be an init container.
  */
 function agentOf(status: Json): Pick<PodStatus, 'report' | 'agentExitCode'> {
-  const agent = [
-    ...listAt(status, 'initContainerStatuses'),
-    ...listAt(status, 'containerStatuses'),
-  ].find(({ name }) => name === AGENT_CONTAINER);
+  const agent = containersOf(status).find(({ name }) => name === AGENT_CONTAINER);
   const { exitCode, message, reason } = recordAt(agent, 'state', 'terminated');
   // A container that was killed has left no message.
   const report = reason === 'OOMKilled' ? OUT_OF_MEMORY : message;
@@ -177,10 +179,7 @@ function problemOf(status: Json): string | undefined {
   const scheduling = listAt(status, 'conditions').find(
     ({ type, status: value }) => type === 'PodScheduled' && value === 'False',
   );
-  const containers = [
-    ...listAt(status, 'initContainerStatuses'),
-    ...listAt(status, 'containerStatuses'),
-  ];
+  const containers = containersOf(status);
   const waiting = containers
     .map((container) => recordAt(container, 'state', 'waiting'))
     .find(({ reason }) => typeof reason === 'string' && !COMING.has(reason));
@@ -221,15 +220,10 @@ function ownInitFailure(status: Json): string | undefined {
 
 function decodeContainer(container: Json): ContainerStatus {
   const waitingReason = textAt(recordAt(container, 'state', 'waiting'), 'reason');
-  const lastTerminationReason =
-    textAt(recordAt(container, 'state', 'terminated'), 'reason') ??
-    textAt(recordAt(container, 'lastState', 'terminated'), 'reason');
-  const endedAt =
-    textAt(recordAt(container, 'state', 'terminated'), 'finishedAt') ??
-    textAt(recordAt(container, 'lastState', 'terminated'), 'finishedAt');
-  const lastWords =
-    textAt(recordAt(container, 'state', 'terminated'), 'message') ??
-    textAt(recordAt(container, 'lastState', 'terminated'), 'message');
+  const ofLastEnd = (key: string): string | undefined =>
+    textAt(recordAt(container, 'state', 'terminated'), key) ??
+    textAt(recordAt(container, 'lastState', 'terminated'), key);
+  const [lastTerminationReason, endedAt] = [ofLastEnd('reason'), ofLastEnd('finishedAt')];
   const startedAt = textAt(recordAt(container, 'state', 'running'), 'startedAt');
   const isStarting = startedAt !== undefined && container['started'] === false;
   const restartCount = container['restartCount'];
@@ -238,7 +232,7 @@ function decodeContainer(container: Json): ContainerStatus {
     ready: container['ready'] === true,
     ...(waitingReason === undefined ? {} : { waitingReason }),
     ...(lastTerminationReason === undefined ? {} : { lastTerminationReason }),
-    ...(/no space left on device|disk quota exceeded/i.test(lastWords ?? '') && {
+    ...(/no space left on device|disk quota exceeded/i.test(ofLastEnd('message') ?? '') && {
       wasDiskFull: true,
     }),
     ...(endedAt === undefined ? {} : { endedAt }),
@@ -249,14 +243,8 @@ function decodeContainer(container: Json): ContainerStatus {
 /** Items of a list come without apiVersion and kind. */
 function whole<T>(raw: unknown, apiVersion: string, kind: string): T {
   if (!isJson(raw)) throw new KubeError(`a ${kind} that is not an object`);
-  const spec = recordAt(raw, 'spec');
-  const object = {
-    ...withoutDefaultStatus(raw),
-    apiVersion,
-    kind,
-    metadata: decodeMeta(raw),
-    spec,
-  };
+  const [metadata, spec] = [decodeMeta(raw), recordAt(raw, 'spec')];
+  const object = { ...withoutDefaultStatus(raw), apiVersion, kind, metadata, spec };
   // The API server's schema guarantees the remaining fields; see the file header.
   return object as unknown as T;
 }

@@ -2,9 +2,11 @@
 // wait in a bounded queue, and a repeat increments the count of the existing Event. A failed write
 // is requeued a limited number of times, unless the error is permanent. Uses core/v1, which every
 // version has and which shares its storage with events.k8s.io/v1.
+
+import { messageOf } from '../../lib/base/message-of.ts';
 import { formatTime } from '../api/time.ts';
 import type { KubeApi } from './kube-api.ts';
-import { KubeError } from './kube-error.ts';
+import { KubeError, unlessMissing, unlessThere } from './kube-error.ts';
 import {
   EVENT_ATTEMPTS_MAX,
   EVENT_MESSAGE_LENGTH_MAX,
@@ -13,7 +15,7 @@ import {
   EVENTS_KNOWN_MAX,
   EVENTS_PENDING_MAX,
 } from './limits.ts';
-import { errorText, type Log } from './log.ts';
+import type { Log } from './log.ts';
 import { pause, retryWaitMs } from './pause.ts';
 
 export interface Subject {
@@ -65,10 +67,10 @@ export class EventRecorder {
   readonly #instance: string;
   readonly #onRecord: (note: EventNote) => void;
   readonly #signal: AbortSignal;
-  readonly #known: Map<string, Series>;
-  readonly #pending: Pending[];
+  readonly #known: Map<string, Series> = new Map();
+  readonly #pending: Pending[] = [];
   #writing: Promise<void> | undefined;
-  #counter: number;
+  #counter: number = 0;
 
   constructor(api: EventApi, options: EventRecorderOptions) {
     this.#api = api;
@@ -76,10 +78,6 @@ export class EventRecorder {
     this.#instance = options.instance;
     this.#onRecord = options.onRecord ?? (() => {});
     this.#signal = options.signal;
-    this.#known = new Map();
-    this.#pending = [];
-    this.#writing = undefined;
-    this.#counter = 0;
   }
 
   record(subject: Subject, note: EventNote): void {
@@ -119,7 +117,7 @@ export class EventRecorder {
   async #recover(event: Pending, error: unknown): Promise<void> {
     const attempts = event.attempts + 1;
     if (this.#signal.aborted || attempts >= EVENT_ATTEMPTS_MAX || isFinal(error)) {
-      const fields = { error: errorText(error), attempts, ...event.subject };
+      const fields = { error: messageOf(error), attempts, ...event.subject };
       this.#log('warn', 'failed to write an event', fields);
       return;
     }
@@ -148,15 +146,10 @@ export class EventRecorder {
 
   /** False when the Event has expired meanwhile. */
   async #count({ subject }: Pending, { name, count, lastAtMs }: Series): Promise<boolean> {
-    try {
-      const place = { ...EVENTS, namespace: subject.namespace, name };
-      const lastTimestamp = formatTime(lastAtMs);
-      await this.#api.patch(place, { count, lastTimestamp }, this.#signal);
-      return true;
-    } catch (error) {
-      if (error instanceof KubeError && error.isNotFound) return false;
-      throw error;
-    }
+    const place = { ...EVENTS, namespace: subject.namespace, name };
+    const change = { count, lastTimestamp: formatTime(lastAtMs) };
+    const patched = this.#api.patch(place, change, this.#signal).then(() => true, unlessMissing);
+    return (await patched) ?? false;
   }
 
   async #create({ subject, name, type, reason, message, atMs }: Pending): Promise<void> {
@@ -176,11 +169,7 @@ export class EventRecorder {
       reportingComponent: EVENT_COMPONENT,
       reportingInstance: this.#instance,
     };
-    try {
-      await this.#api.create({ ...EVENTS, namespace }, event, this.#signal);
-    } catch (error) {
-      if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
-    }
+    await this.#api.create({ ...EVENTS, namespace }, event, this.#signal).catch(unlessThere);
   }
 }
 

@@ -8,11 +8,12 @@
 //
 // No failure stops it, because a silently stopped informer would leave the operator with a frozen
 // view.
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { ObjectMeta } from '../api/meta.ts';
 import type { KubeApi, Selection } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { RELIST_AFTER_MS, RETRY_MS_MAX, RETRY_MS_MIN, WATCH_MS_MIN } from './limits.ts';
-import { errorText, type Log } from './log.ts';
+import type { Log } from './log.ts';
 import type { ObjectCache } from './object-cache.ts';
 import type { Outage } from './outage.ts';
 import { retryWaitMs } from './pause.ts';
@@ -35,34 +36,23 @@ export interface InformerOptions<T extends Stored> {
 
 export class Informer<T extends Stored> {
   readonly #options: InformerOptions<T>;
-  readonly #synced: Promise<void>;
-  #markSynced: () => void;
-  #isSynced: boolean;
-  #resourceVersion: string;
-  #listedAtMs: number;
-  #failures: number;
+  readonly #synced = Promise.withResolvers<void>();
+  #isSynced: boolean = false;
+  #resourceVersion: string = '';
+  #listedAtMs: number = 0;
+  #failures: number = 0;
   /** The server accepted the current or most recent watch. */
-  #isOpen: boolean;
+  #isOpen: boolean = false;
   /** Opening a watch has failed since the last success. */
-  #isCutOff: boolean;
+  #isCutOff: boolean = false;
 
   constructor(options: InformerOptions<T>) {
     this.#options = options;
-    this.#markSynced = () => {};
-    this.#synced = new Promise((resolve) => {
-      this.#markSynced = resolve;
-    });
-    this.#isSynced = false;
-    this.#resourceVersion = '';
-    this.#listedAtMs = 0;
-    this.#failures = 0;
-    this.#isOpen = false;
-    this.#isCutOff = false;
   }
 
   /** Resolves after the first complete list. */
   get synced(): Promise<void> {
-    return this.#synced;
+    return this.#synced.promise;
   }
 
   get isSynced(): boolean {
@@ -126,7 +116,7 @@ export class Informer<T extends Stored> {
     this.#resourceVersion = resourceVersion;
     this.#listedAtMs = performance.now();
     this.#isSynced = true;
-    this.#markSynced();
+    this.#synced.resolve();
   }
 
   #changed(object: T): void {
@@ -154,7 +144,7 @@ export class Informer<T extends Stored> {
     }
     this.#failures += 1;
     const waitMs = retryWaitMs(this.#failures, RETRY_MS_MAX);
-    const fields = { kind: resource.plural, error: errorText(error), retryInMs: waitMs };
+    const fields = { kind: resource.plural, error: messageOf(error), retryInMs: waitMs };
     log('warn', 'watch failed; retrying', fields);
     await outage.wait(waitMs, signal);
   }

@@ -1,7 +1,7 @@
 // The API verbs: list, watch, create, apply, patch, replace the status, delete. Retries are left to
 // the caller. All writes use one field manager. Each request has a signal and its own deadline.
 import { FIELD_MANAGER } from '../api/names.ts';
-import { isJson, type Json, listAt, recordAt, textAt } from './decode.ts';
+import { listAt, recordAt, textAt } from './decode.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
 import {
   LIST_PAGE_ITEMS,
@@ -67,9 +67,7 @@ export class KubeApi {
         timeoutMs: LIST_TIMEOUT_MS,
         signal,
       });
-      for (const item of listAt(isJson(page) ? page : {}, 'items')) {
-        items.push(resource.decode(item));
-      }
+      for (const item of listAt(recordAt(page), 'items')) items.push(resource.decode(item));
       const metadata = recordAt(page, 'metadata');
       pageToken = textAt(metadata, 'continue');
       if (pageToken === undefined || pageToken === '') {
@@ -201,8 +199,7 @@ export class KubeApi {
 
 function decodeEvent<T>(resource: Resource<T>, line: string): WatchEvent<T> | undefined {
   if (line === '') return undefined;
-  const raw: unknown = JSON.parse(line);
-  const event: Json = isJson(raw) ? raw : {};
+  const event = recordAt(JSON.parse(line));
   const object = recordAt(event, 'object');
   const resourceVersion = textAt(recordAt(object, 'metadata'), 'resourceVersion') ?? '';
   switch (event['type']) {

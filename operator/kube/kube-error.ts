@@ -70,3 +70,13 @@ export function errorOfAnswer(status: number, body: string, what: string): KubeE
   const words = message === '' ? `HTTP ${status}` : message;
   return new KubeError(`${what}: ${words}`, { status, reason, words });
 }
+
+/** For `catch`: a missing object gives undefined, and any other error is thrown again. */
+export function unlessMissing(error: unknown): undefined {
+  if (!(error instanceof KubeError && error.isNotFound)) throw error;
+}
+
+/** For `catch`, where names are deterministic: an existing object means that the work is done. */
+export function unlessThere(error: unknown): undefined {
+  if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
+}

@@ -4,16 +4,18 @@
 // two.
 //
 // When leadership is lost, the composition root cancels all work, and acquires the Lease again.
-import { isJson, recordAt, textAt } from './decode.ts';
+
+import { messageOf } from '../../lib/base/message-of.ts';
+import { recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { KubeError } from './kube-error.ts';
+import { KubeError, unlessMissing } from './kube-error.ts';
 import {
   LEASE_DURATION_MS,
   LEASE_RETRY_MS,
   RELEASED_LEASE_MS,
   RENEW_DEADLINE_MS,
 } from './limits.ts';
-import { errorText, type Log } from './log.ts';
+import type { Log } from './log.ts';
 import { pause } from './pause.ts';
 
 export interface ElectionOptions {
@@ -41,8 +43,8 @@ export class LeaderElection {
   readonly #options: ElectionOptions;
   readonly #timing: { readonly durationMs: number; readonly deadlineMs: number; retryMs: number };
   #seen: Lease | undefined;
-  #seenAtMs: number;
-  #isLeader: boolean;
+  #seenAtMs: number = 0;
+  #isLeader: boolean = false;
 
   constructor(options: ElectionOptions) {
     this.#options = options;
@@ -51,9 +53,6 @@ export class LeaderElection {
       deadlineMs: RENEW_DEADLINE_MS,
       retryMs: LEASE_RETRY_MS,
     };
-    this.#seen = undefined;
-    this.#seenAtMs = 0;
-    this.#isLeader = false;
   }
 
   get isLeader(): boolean {
@@ -99,7 +98,7 @@ export class LeaderElection {
       const given = { ...this.#seen, holder: '', durationMs: RELEASED_LEASE_MS };
       await this.#write(given, AbortSignal.timeout(this.#timing.deadlineMs));
     } catch (error) {
-      this.#options.log('warn', 'failed to release the lease', { error: errorText(error) });
+      this.#options.log('warn', 'failed to release the lease', { error: messageOf(error) });
     }
   }
 
@@ -116,7 +115,7 @@ export class LeaderElection {
       return await Promise.race([this.#takeOrRenew(controller.signal), given]);
     } catch (error) {
       const level = error instanceof KubeError && error.isConflict ? 'info' : 'warn';
-      this.#options.log(level, 'failed to acquire the lease', { error: errorText(error) });
+      this.#options.log(level, 'failed to acquire the lease', { error: messageOf(error) });
       return false;
     } finally {
       controller.abort();
@@ -147,12 +146,7 @@ export class LeaderElection {
 
   async #read(signal: AbortSignal): Promise<Lease | undefined> {
     const { api, namespace, name } = this.#options;
-    try {
-      return decodeLease(await api.get({ ...LEASES, namespace, name }, signal));
-    } catch (error) {
-      if (error instanceof KubeError && error.isNotFound) return undefined;
-      throw error;
-    }
+    return await api.get({ ...LEASES, namespace, name }, signal).then(decodeLease, unlessMissing);
   }
 
   /** Conditional on the resource version in `lease`. Creates the object if `lease` is undefined. */
@@ -192,7 +186,7 @@ export class LeaderElection {
 
 function decodeLease(raw: unknown): Lease {
   const spec = recordAt(raw, 'spec');
-  const metadata = recordAt(isJson(raw) ? raw : {}, 'metadata');
+  const metadata = recordAt(raw, 'metadata');
   const seconds = spec['leaseDurationSeconds'];
   const transitions = spec['leaseTransitions'];
   return {

@@ -1,7 +1,9 @@
 // Caches the objects of one kind, indexed by cluster. Both the informer and the responses to the
 // operator's writes update it, so a plan sees a write before the watch reports it. The newer
 // resource version wins, so a late event cannot revert the cache.
+
 import type { ObjectMeta } from '../api/meta.ts';
+import type { ClusterKey } from '../model/observed.ts';
 import { GONE_KNOWN_MAX } from './limits.ts';
 import type { Kind, KindMap } from './resource.ts';
 
@@ -12,22 +14,19 @@ interface Stored {
 export type Caches = { readonly [K in Kind]: ObjectCache<KindMap[K]> };
 
 export class ObjectCache<T extends Stored> {
-  readonly #objects: Map<string, T>;
-  readonly #byOwner: Map<string, Set<string>>;
+  readonly #objects: Map<string, T> = new Map();
+  readonly #byOwner: Map<string, Set<string>> = new Map();
   readonly #ownerOf: (object: T) => string | undefined;
   /**
    * The resource version at which each UID was deleted. A write's response may arrive after the
    * deletion event. However, an object that only lost its label is also reported as deleted, and
    * returns with a newer version when the label is restored.
    */
-  readonly #gone: Map<string, string | undefined>;
+  readonly #gone: Map<string, string | undefined> = new Map();
 
   /** `ownerOf` names the cluster of an object. */
   constructor(ownerOf: (object: T) => string | undefined) {
-    this.#objects = new Map();
-    this.#byOwner = new Map();
     this.#ownerOf = ownerOf;
-    this.#gone = new Map();
   }
 
   get size(): number {
@@ -43,12 +42,8 @@ export class ObjectCache<T extends Stored> {
   }
 
   ofCluster(namespace: string, cluster: string): readonly T[] {
-    const found: T[] = [];
-    for (const key of this.#byOwner.get(keyOf(namespace, cluster)) ?? []) {
-      const object = this.#objects.get(key);
-      if (object !== undefined) found.push(object);
-    }
-    return found;
+    const keys = this.#byOwner.get(keyOf(namespace, cluster)) ?? [];
+    return [...keys].flatMap((key) => this.#objects.get(key) ?? []);
   }
 
   /** Returns the previous object, or false if the cache has a newer version or a later deletion. */
@@ -62,10 +57,7 @@ export class ObjectCache<T extends Stored> {
     this.#unindex(key, before);
     this.#objects.set(key, object);
     const owner = this.#ownerKeyOf(object);
-    if (owner !== undefined) {
-      const keys = this.#byOwner.get(owner) ?? new Set();
-      this.#byOwner.set(owner, keys.add(key));
-    }
+    if (owner !== undefined) this.#byOwner.getOrInsert(owner, new Set()).add(key);
     return { before };
   }
 
@@ -84,9 +76,15 @@ export class ObjectCache<T extends Stored> {
     return true;
   }
 
-  /** The name of the object's cluster. */
-  ownerOf(object: T): string | undefined {
-    return this.#ownerOf(object);
+  /** The clusters that the objects refer to, including deleted ones. */
+  clusters(): readonly ClusterKey[] {
+    return [...this.all()].flatMap((object) => this.clusterOf(object) ?? []);
+  }
+
+  clusterOf(object: T): ClusterKey | undefined {
+    const name = this.#ownerOf(object);
+    const { namespace = 'default' } = object.metadata;
+    return name === undefined ? undefined : { namespace, name };
   }
 
   #ownerKeyOf(object: T): string | undefined {

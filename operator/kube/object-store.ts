@@ -1,12 +1,12 @@
 // The operator's view of its objects: a cache with an informer for each kind. Writes go through
 // object-writer.ts.
+import { messageOf } from '../../lib/base/message-of.ts';
 import { LABEL_CLUSTER } from '../api/labels.ts';
-import type { ClusterKey } from '../model/observed.ts';
 import { Discovery } from './discovery.ts';
 import { Informer } from './informer.ts';
 import type { KubeApi } from './kube-api.ts';
 import { BACKUPS_LISTED_MS, DISCOVERY_AGE_MS, RETRY_MS_MIN } from './limits.ts';
-import { errorText, type Log } from './log.ts';
+import type { Log } from './log.ts';
 import { NodeReader } from './node-reader.ts';
 import { type Caches, ObjectCache } from './object-cache.ts';
 import { ObjectWriter } from './object-writer.ts';
@@ -32,21 +32,15 @@ export class ObjectStore {
   readonly nodes: NodeReader | undefined;
   readonly #options: ObjectStoreOptions;
   readonly #discovery: Discovery;
-  readonly #outage: Outage;
+  readonly #outage: Outage = new Outage();
   /** The optional kinds that are being watched. */
-  readonly #following: Set<Kind>;
-  readonly #informers: {
-    readonly run: (signal: AbortSignal) => Promise<void>;
-    isSynced: boolean;
-  }[];
+  readonly #following: Set<Kind> = new Set();
+  readonly #informers: { readonly isSynced: boolean }[] = [];
 
   constructor(options: ObjectStoreOptions) {
     this.#options = options;
     this.nodes = options.namespace === undefined ? new NodeReader(options.api) : undefined;
     this.#discovery = new Discovery(options.api);
-    this.#outage = new Outage();
-    this.#following = new Set();
-    this.#informers = [];
     const byLabel = (object: KubeObject): string | undefined =>
       object.metadata.labels?.[LABEL_CLUSTER];
     this.caches = {
@@ -92,18 +86,6 @@ export class ObjectStore {
     void this.#discover(signal);
   }
 
-  /** The clusters that backups and schedules refer to, including deleted ones. */
-  clustersWithBackups(): readonly ClusterKey[] {
-    const { EtcdBackup: backups, EtcdBackupSchedule: schedules } = this.caches;
-    const keys = [
-      ...[...backups.all()].map(({ metadata, spec }) => [metadata, spec.clusterName] as const),
-      ...[...schedules.all()].map(
-        ({ metadata, spec }) => [metadata, spec.backup.clusterName] as const,
-      ),
-    ];
-    return keys.map(([{ namespace = 'default' }, name]) => ({ namespace, name }));
-  }
-
   /** A writer whose requests `signal` cancels. */
   writer(signal: AbortSignal): ObjectWriter {
     return new ObjectWriter(this.#options.api, this.caches, signal);
@@ -137,7 +119,7 @@ export class ObjectStore {
       try {
         await this.#discovery.refresh(signal);
       } catch (error) {
-        this.#options.log('warn', 'failed to query the API server', { error: errorText(error) });
+        this.#options.log('warn', 'failed to query the API server', { error: messageOf(error) });
       }
       await Promise.all(this.#followOptional(signal));
     }
@@ -150,7 +132,7 @@ export class ObjectStore {
         await this.#discovery.refresh(signal);
         return;
       } catch (error) {
-        this.#options.log('warn', 'the API server is unreachable', { error: errorText(error) });
+        this.#options.log('warn', 'the API server is unreachable', { error: messageOf(error) });
         await pause(RETRY_MS_MIN, signal);
       }
     }
@@ -167,8 +149,8 @@ export class ObjectStore {
       log,
       outage: this.#outage,
       onChange: (object) => {
-        const cluster = cache.ownerOf(object);
-        if (cluster !== undefined) onChange(object.metadata.namespace ?? 'default', cluster);
+        const cluster = cache.clusterOf(object);
+        if (cluster !== undefined) onChange(cluster.namespace, cluster.name);
       },
     });
     if (!BACKUP_KINDS.includes(kind)) this.#informers.push(informer);

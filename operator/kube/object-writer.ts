@@ -2,10 +2,11 @@
 // All object writes pass through here, so this is where foreign objects are protected
 // (name-holder.ts): creates and applies address a name, and other writes a UID known to be the
 // operator's. Each action gets its own writer and signal.
+import type { ObjectMeta } from '../api/meta.ts';
 import type { AgentPod } from '../model/backups.ts';
 import { decodeMeta, isJson, type Json, recordAt, textAt } from './decode.ts';
 import type { KubeApi, ObjectRef } from './kube-api.ts';
-import { KubeError } from './kube-error.ts';
+import { KubeError, unlessMissing } from './kube-error.ts';
 import { foreignError, isOwn, lostMarks, surplusOf } from './name-holder.ts';
 import type { Caches } from './object-cache.ts';
 import { type Kind, type KindMap, type KubeObject, type Place, RESOURCES } from './resource.ts';
@@ -62,11 +63,8 @@ export class ObjectWriter {
 
   /** Resolves if the API server would create the object, and throws its error otherwise. */
   async check(object: KubeObject): Promise<void> {
-    await this.#api.dryCreate(
-      placeOf(object.kind, object.metadata.namespace),
-      object,
-      this.#signal,
-    );
+    const { kind, metadata } = object;
+    await this.#api.dryCreate(placeOf(kind, metadata.namespace), object, this.#signal);
   }
 
   /**
@@ -74,7 +72,7 @@ export class ObjectWriter {
    */
   async apply(object: KubeObject): Promise<void> {
     const { kind, metadata, spec } = object;
-    const place = { ...placeOf(kind, metadata.namespace), name: metadata.name };
+    const place = placeOfObject(kind, metadata);
     const found = await this.#get(kind, metadata);
     if (found !== undefined && !isOwn(found, object)) throw foreignError(found, object);
     // Force only the UID that was just checked, never an object that may have been created since.
@@ -84,27 +82,17 @@ export class ObjectWriter {
     this.#remember(kind, answer);
     const selector = surplusOf(recordAt(spec, 'selector'), recordAt(answer, 'spec', 'selector'));
     if (selector !== undefined) {
-      const ref = { ...refOf(answer), namespace: metadata.namespace ?? 'default' };
-      await this.patch(kind, ref, { spec: { selector } });
+      await this.patch(kind, refOf(decodeMeta(answer)), { spec: { selector } });
     }
   }
 
   /** Conditional on the object's resource version. */
   async replaceStatus(
-    object: KindMap[
-      | 'EtcdCluster'
-      | 'EtcdMember'
-      | 'EtcdBackup'
-      | 'EtcdBackupSchedule'
-      | 'EtcdUser'],
+    object: Extract<KubeObject, { readonly kind: `Etcd${string}` }>,
   ): Promise<void> {
     const { kind, metadata } = object;
-    const place = { ...placeOf(kind, metadata.namespace), name: metadata.name };
-    const answer = await this.#api.replace(
-      { ...place, subresource: 'status' },
-      object,
-      this.#signal,
-    );
+    const place = { ...placeOfObject(kind, metadata), subresource: 'status' };
+    const answer = await this.#api.replace(place, object, this.#signal);
     // The CRD of an earlier release drops new fields. The cache keeps them, because the planner
     // takes no step until a member's status is stored, and would write it again in every round.
     const written = kind === 'EtcdMember' && { status: object.status };
@@ -112,32 +100,34 @@ export class ObjectWriter {
   }
 
   /** Merges `change` into the object that has this UID. */
-  async patch(
-    kind: Kind,
-    ref: ObjectRef,
-    change: Readonly<Record<string, unknown>>,
+  async patch(kind: Kind, ref: ObjectRef, change: Json): Promise<void> {
+    const body = { ...change, metadata: { ...recordAt(change, 'metadata'), uid: ref.uid } };
+    this.#remember(kind, await this.#api.patch(placeOfObject(kind, ref), body, this.#signal));
+  }
+
+  /** The resource version protects a finalizer that another writer has just added. */
+  async setFinalizer(
+    { kind, metadata }: KubeObject,
+    name: string,
+    isWanted: boolean,
   ): Promise<void> {
-    const metadata = isJson(change['metadata']) ? change['metadata'] : {};
-    const body = { ...change, metadata: { ...metadata, uid: ref.uid } };
-    const place = { ...placeOf(kind, ref.namespace), name: ref.name };
-    this.#remember(kind, await this.#api.patch(place, body, this.#signal));
+    const { resourceVersion, finalizers: before = [] } = metadata;
+    const others = before.filter((finalizer) => finalizer !== name);
+    const finalizers = isWanted ? [...others, name] : others;
+    await this.patch(kind, refOf(metadata), { metadata: { resourceVersion, finalizers } });
   }
 
   /**
    * For an object that the spec hands to the operator. No informer follows it, so it is not cached.
    */
-  async patchForeign(kind: Kind, { namespace, name }: ObjectName, change: Json): Promise<void> {
-    await this.#api.patch({ ...placeOf(kind, namespace), name }, change, this.#signal);
+  async patchForeign(kind: Kind, name: ObjectName, change: Json): Promise<void> {
+    await this.#api.patch(placeOfObject(kind, name), change, this.#signal);
   }
 
   /** Succeeds if the object no longer exists. */
   async delete(kind: Kind, ref: ObjectRef): Promise<void> {
-    try {
-      const place = { ...placeOf(kind, ref.namespace), name: ref.name };
-      this.#remember(kind, await this.#api.delete(place, ref.uid, this.#signal));
-    } catch (error) {
-      if (!(error instanceof KubeError && error.isNotFound)) throw error;
-    }
+    const answer = this.#api.delete(placeOfObject(kind, ref), ref.uid, this.#signal);
+    this.#remember(kind, await answer.catch(unlessMissing));
   }
 
   /** Reads the live object; undefined if none has this UID. */
@@ -161,19 +151,13 @@ export class ObjectWriter {
     const marks = lostMarks(found, object);
     this.#remember(kind, { ...found, kind });
     if (marks === undefined) throw conflict;
-    const ref = { ...refOf(found), namespace: metadata.namespace ?? 'default' };
-    await this.patch(kind, ref, { metadata: marks });
+    await this.patch(kind, refOf(decodeMeta(found)), { metadata: marks });
     return `restored ${Object.keys(marks).join(' and ')} of ${kind} ${metadata.name}`;
   }
 
-  async #get(kind: Kind, { namespace, name }: ObjectName): Promise<Json | undefined> {
-    try {
-      const found = await this.#api.get({ ...placeOf(kind, namespace), name }, this.#signal);
-      return isJson(found) ? found : undefined;
-    } catch (error) {
-      if (error instanceof KubeError && error.isNotFound) return undefined;
-      throw error;
-    }
+  async #get(kind: Kind, name: ObjectName): Promise<Json | undefined> {
+    const found = await this.#api.get(placeOfObject(kind, name), this.#signal).catch(unlessMissing);
+    return isJson(found) ? found : undefined;
   }
 
   /** An immediate deletion returns a Status instead of the object, and the watch reports it. */
@@ -183,9 +167,12 @@ export class ObjectWriter {
   }
 }
 
-function refOf(object: unknown): { readonly name: string; readonly uid: string } {
-  const { name, uid } = decodeMeta(object);
-  return { name, uid: uid ?? '' };
+export function refOf({ namespace = 'default', name, uid = '' }: ObjectMeta): ObjectRef {
+  return { namespace, name, uid };
+}
+
+function placeOfObject(kind: Kind, { namespace, name }: ObjectName): Place {
+  return { ...placeOf(kind, namespace), name };
 }
 
 function placeOf(kind: Kind, namespace: string | undefined): Place {

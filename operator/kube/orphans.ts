@@ -9,7 +9,7 @@ import type { KubeAct } from '../model/action.ts';
 import type { ObservedObjects } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { KubeError } from './kube-error.ts';
+import { unlessMissing } from './kube-error.ts';
 import { isOrphanOf } from './name-holder.ts';
 import type { ObjectStore } from './object-store.ts';
 import type { ObjectWriter } from './object-writer.ts';
@@ -31,10 +31,7 @@ export async function adoptOrDelete(
   const objectKind = act.kind === 'adoptObject' ? act.objectKind : 'Secret';
   const place = { ...PLACES[objectKind], namespace: owner.namespace ?? 'default', name: act.name };
   // The garbage collector may have deleted an object that is still cached.
-  const found = await api.get(place, signal).then(recordAt, (error: unknown) => {
-    if (error instanceof KubeError && error.isNotFound) return {};
-    throw error;
-  });
+  const found = recordAt(await api.get(place, signal).catch(unlessMissing));
   if (!isOrphanOf(found, owner.name) && ownerUidOf(found) !== owner.uid) return;
   const seen = recordAt(found, 'metadata');
   if (act.kind === 'deleteSecret') {

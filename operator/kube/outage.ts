@@ -2,11 +2,7 @@
 import { pause } from './pause.ts';
 
 export class Outage {
-  #end: AbortController;
-
-  constructor() {
-    this.#end = new AbortController();
-  }
+  #end: AbortController = new AbortController();
 
   /** Resolves after `waitMs`, when the outage ends, or when `signal` is aborted. */
   async wait(waitMs: number, signal: AbortSignal): Promise<void> {

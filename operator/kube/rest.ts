@@ -78,8 +78,7 @@ export class Rest {
       const status = answer.statusCode ?? 0;
       if (status !== 200) throw errorOfAnswer(status, await readBody(answer), nameOf(request));
       onOpened();
-      const failure = new Promise<never>((_resolve, reject) => answer.once('error', reject));
-      failure.catch(() => {});
+      answer.once('error', () => {});
       for await (const line of createInterface({ input: answer, signal: either })) yield line;
       // readline ends silently on a broken connection. The next request surfaces the error.
     } finally {

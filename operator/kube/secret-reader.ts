@@ -1,12 +1,13 @@
 // Reads Secrets by name and caches them briefly, without an informer. The caller supplies the
 // decoder.
+
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { Material } from '../certificates/inspect.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { KubeError } from './kube-error.ts';
+import { unlessMissing } from './kube-error.ts';
 import { SECRET_AGE_MS, SECRET_UNUSED_MS, SECRETS_KNOWN_MAX } from './limits.ts';
-import { errorText } from './log.ts';
 import { keyOf } from './object-cache.ts';
 import type { Place } from './resource.ts';
 
@@ -26,11 +27,11 @@ interface SecretName {
 export class SecretReader<Content> {
   readonly #api: KubeApi;
   /** By namespace and name, in the order in which they were read. */
-  readonly #known: Map<string, { readonly readAtMs: number; readonly content: Content }>;
+  readonly #known: Map<string, { readonly readAtMs: number; readonly content: Content }> =
+    new Map();
 
   constructor(api: KubeApi) {
     this.#api = api;
-    this.#known = new Map();
   }
 
   /** The cached content. `secret` is "namespace/name". */
@@ -57,7 +58,7 @@ export class SecretReader<Content> {
       const content = await this.read(place, decode, signal);
       return content === undefined ? { kind: 'missing' } : { kind: 'present', content };
     } catch (error) {
-      if (known === undefined) return { kind: 'unknown', message: errorText(error) };
+      if (known === undefined) return { kind: 'unknown', message: messageOf(error) };
       // Fall back to the cached content.
       return { kind: 'present', content: known.content };
     }
@@ -70,14 +71,10 @@ export class SecretReader<Content> {
     signal: AbortSignal,
   ): Promise<Content | undefined> {
     const { namespace, name } = place;
-    try {
-      const raw = await this.#api.get({ ...secretsIn(namespace), name }, signal);
-      return this.remember(place, decode, raw);
-    } catch (error) {
-      if (!(error instanceof KubeError && error.isNotFound)) throw error;
-      this.#known.delete(keyOf(namespace, name));
-      return undefined;
-    }
+    const raw = await this.#api.get({ ...secretsIn(namespace), name }, signal).catch(unlessMissing);
+    if (raw !== undefined) return this.remember(place, decode, raw);
+    this.#known.delete(keyOf(namespace, name));
+    return undefined;
   }
 
   /** Caches a Secret that the API server returned, also after a write. */

@@ -1,22 +1,21 @@
 // Releases EtcdMembers left by an earlier cluster of the same name. If that cluster's finalizer was
 // removed manually while no operator ran, the garbage collector deletes its members, but no plan
 // would ever remove their finalizers.
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import { MEMBER_FINALIZER } from '../api/names.ts';
 import { makeChange } from './changes.ts';
 import { WRITE_TIMEOUT_MS } from './limits.ts';
-import { errorText } from './log.ts';
 import type { ObjectStore } from './object-store.ts';
 
 export class StrayMembers {
   readonly #store: ObjectStore;
   /** UIDs of members that are being released. */
-  readonly #underWay: Set<string>;
+  readonly #underWay: Set<string> = new Set();
 
   constructor(store: ObjectStore) {
     this.#store = store;
-    this.#underWay = new Set();
   }
 
   /**
@@ -48,7 +47,7 @@ export class StrayMembers {
       await makeChange(writer, cluster, { kind: 'releaseMember', ...member });
       log('info', 'removed the finalizer of a member of an earlier cluster of this name', fields);
     } catch (error) {
-      const problem = { ...fields, error: errorText(error) };
+      const problem = { ...fields, error: messageOf(error) };
       log('warn', 'failed to remove the finalizer of a member of an earlier cluster', problem);
     }
   }

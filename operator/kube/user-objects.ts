@@ -1,5 +1,6 @@
 // Implements the UserPort of operator/controller: reads EtcdUsers from the caches, and manages
 // their Secrets, finalizers, statuses and events.
+
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdUser, USER_FINALIZER } from '../api/etcd-user.ts';
 import type { EventText } from '../model/action.ts';
@@ -9,6 +10,7 @@ import { CertManager } from './cert-manager.ts';
 import type { EventRecorder } from './event-recorder.ts';
 import { KubeError } from './kube-error.ts';
 import type { ObjectStore } from './object-store.ts';
+import { refOf } from './object-writer.ts';
 import { UserSecretStore, type UserSecretsParts } from './user-secrets.ts';
 
 export interface UserObjectsParts extends UserSecretsParts {
@@ -51,8 +53,10 @@ export class UserObjects {
         return await this.#secrets.record(user, act, signal);
       case 'applyCertificate':
         return await new CertManager(this.#parts.api).apply(act.certificate, signal);
-      default:
-        return await this.#setFinalizer(user, act.kind === 'addUserFinalizer', signal);
+      default: {
+        const isWanted = act.kind === 'addUserFinalizer';
+        return await this.#parts.store.writer(signal).setFinalizer(user, USER_FINALIZER, isWanted);
+      }
     }
   }
 
@@ -66,16 +70,6 @@ export class UserObjects {
   }
 
   recordEvent({ apiVersion, kind, metadata }: EtcdUser, event: EventText): void {
-    const { name, namespace = 'default', uid = '' } = metadata;
-    this.#parts.events.record({ apiVersion, kind, namespace, name, uid }, event);
-  }
-
-  async #setFinalizer(user: EtcdUser, isWanted: boolean, signal: AbortSignal): Promise<void> {
-    const { name, namespace = 'default', uid = '', resourceVersion } = user.metadata;
-    const others = (user.metadata.finalizers ?? []).filter((each) => each !== USER_FINALIZER);
-    const finalizers = isWanted ? [...others, USER_FINALIZER] : others;
-    const metadata = { resourceVersion, finalizers };
-    const writer = this.#parts.store.writer(signal);
-    await writer.patch('EtcdUser', { namespace, name, uid }, { metadata });
+    this.#parts.events.record({ apiVersion, kind, ...refOf(metadata) }, event);
   }
 }

@@ -18,7 +18,7 @@ import {
   takeoverSpecOf,
 } from '../api/takeover.ts';
 import { type Json, recordAt, textAt } from '../kube/decode.ts';
-import { KubeError } from '../kube/kube-error.ts';
+import { KubeError, unlessMissing } from '../kube/kube-error.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
@@ -104,12 +104,8 @@ async function listPolicies(workplace: Workplace): Promise<readonly Json[] | 'fo
 }
 
 async function dataOf(workplace: Workplace, resource: string): Promise<Json | undefined> {
-  try {
-    return recordAt(await workplace.get(workplace.core(resource)), 'data');
-  } catch (error) {
-    if (error instanceof KubeError && error.isNotFound) return undefined;
-    throw error;
-  }
+  const found = await workplace.get(workplace.core(resource)).catch(unlessMissing);
+  return found && recordAt(found, 'data');
 }
 
 async function copySecret(

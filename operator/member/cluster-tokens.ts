@@ -40,7 +40,6 @@ export class ClusterTokens implements TokenSource {
     this.way = way;
     this.#passwordOf = passwordOf;
     this.#triesCertificate = way.login.isCertified;
-    this.#accepted = undefined;
   }
 
   token(): Promise<string | undefined> {

@@ -18,14 +18,13 @@ interface Kept {
 
 export class MemberClients {
   /** By the cluster's "namespace/name", and then by URL. */
-  readonly #clusters: Map<string, Map<string, Kept>>;
+  readonly #clusters: Map<string, Map<string, Kept>> = new Map();
   readonly #materialOf: MaterialSource;
   readonly #users: ClusterUsers;
 
   constructor(materialOf: MaterialSource, users: ClusterUsers) {
     this.#materialOf = materialOf;
     this.#users = users;
-    this.#clusters = new Map();
   }
 
   get(endpoint: MemberEndpoint): EtcdClient {
