@@ -1,6 +1,13 @@
 // The CustomResourceDefinitions of EtcdBackup and EtcdBackupSchedule as data.
+
 import { BACKUP_SCHEMA, SCHEDULE_SCHEMA } from './backup-schema.ts';
-import { AGE, type CustomResourceDefinition, definition, type PrinterColumn } from './crd.ts';
+import {
+  AGE,
+  type CustomResourceDefinition,
+  column,
+  definition,
+  type PrinterColumn,
+} from './crd.ts';
 
 const BACKUP_COLUMNS: readonly PrinterColumn[] = [
   column('Cluster', '.spec.clusterName', 'Its EtcdCluster.'),
@@ -36,7 +43,3 @@ export const SCHEDULE_CRD: CustomResourceDefinition = definition({
   schema: SCHEDULE_SCHEMA,
   subresources: { status: {} },
 });
-
-function column(name: string, jsonPath: string, description: string): PrinterColumn {
-  return { name, type: 'string', jsonPath, description };
-}

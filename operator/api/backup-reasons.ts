@@ -8,7 +8,6 @@ export const BACKUP_CONDITION_MEANINGS = {
     'On an EtcdBackup that has failed permanently, so that Helm and Flux report the failure.',
   Scheduled: 'On an EtcdBackupSchedule: backups start on schedule.',
 } as const;
-export type BackupConditionType = keyof typeof BACKUP_CONDITION_MEANINGS;
 
 export const BACKUP_REASONS = {
   // Complete

@@ -42,60 +42,23 @@ export const AGE: PrinterColumn = {
 };
 
 const CLUSTER_COLUMNS: readonly PrinterColumn[] = [
-  {
-    name: 'Desired',
-    type: 'integer',
-    jsonPath: '.spec.replicas',
-    description: 'Desired number of voting members.',
-  },
-  {
-    name: 'Ready',
-    type: 'integer',
-    jsonPath: '.status.readyReplicas',
-    description: 'Number of healthy voters.',
-  },
-  {
-    name: 'Leader',
-    type: 'string',
-    jsonPath: '.status.leader',
-    description: 'Name of the leader.',
-  },
-  {
-    name: 'Version',
-    type: 'string',
-    jsonPath: '.status.version',
-    description: 'Lowest running version.',
-  },
-  {
-    name: 'Status',
-    type: 'string',
-    jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
-    description: 'Reason of the condition Ready.',
-  },
+  { ...column('Desired', '.spec.replicas', 'Desired number of voting members.'), type: 'integer' },
+  { ...column('Ready', '.status.readyReplicas', 'Number of healthy voters.'), type: 'integer' },
+  column('Leader', '.status.leader', 'Name of the leader.'),
+  column('Version', '.status.version', 'Lowest running version.'),
+  column(
+    'Status',
+    '.status.conditions[?(@.type=="Ready")].reason',
+    'Reason of the condition Ready.',
+  ),
   AGE,
-  {
-    name: 'Cluster ID',
-    type: 'string',
-    jsonPath: '.status.clusterID',
-    description: 'Cluster ID.',
-    priority: 1,
-  },
+  { ...column('Cluster ID', '.status.clusterID', 'Cluster ID.'), priority: 1 },
 ];
 
 const MEMBER_COLUMNS: readonly PrinterColumn[] = [
-  {
-    name: 'Cluster',
-    type: 'string',
-    jsonPath: '.spec.clusterName',
-    description: 'Its EtcdCluster.',
-  },
-  {
-    name: 'Phase',
-    type: 'string',
-    jsonPath: '.status.phase',
-    description: 'Phase of its life cycle.',
-  },
-  { name: 'ID', type: 'string', jsonPath: '.status.memberID', description: 'Member ID.' },
+  column('Cluster', '.spec.clusterName', 'Its EtcdCluster.'),
+  column('Phase', '.status.phase', 'Phase of its life cycle.'),
+  column('ID', '.status.memberID', 'Member ID.'),
   AGE,
 ];
 
@@ -123,6 +86,10 @@ export const MEMBER_CRD: CustomResourceDefinition = definition({
   schema: MEMBER_SCHEMA,
   subresources: { status: {} },
 });
+
+export function column(name: string, jsonPath: string, description: string): PrinterColumn {
+  return { name, type: 'string', jsonPath, description };
+}
 
 export function definition(options: {
   readonly kind: string;

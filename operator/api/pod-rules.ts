@@ -37,7 +37,9 @@ function sidecarRules(field: 'sidecars' | 'initContainers'): readonly Rule[] {
       field,
       `!has(item.ports) || item.ports.all(port, !(port.containerPort in [${ports.join(', ')}]))`,
       (item) =>
-        listOf(item['ports']).every((port) => !ports.some((own) => own === port['containerPort'])),
+        recordsOf(item['ports']).every(
+          (port) => !ports.some((own) => own === port['containerPort']),
+        ),
       `${field} has a container with a port of etcd (${ports.join(', ')}): containers of a Pod share its address`,
     ),
   ];
@@ -85,6 +87,6 @@ export function recordOf(value: unknown): PassedOn {
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
 
-function listOf(value: unknown): readonly PassedOn[] {
+export function recordsOf(value: unknown): readonly PassedOn[] {
   return Array.isArray(value) ? value.map(recordOf) : [];
 }

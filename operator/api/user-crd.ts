@@ -1,5 +1,11 @@
 // The CustomResourceDefinition of EtcdUser as data.
-import { AGE, type CustomResourceDefinition, definition, type PrinterColumn } from './crd.ts';
+import {
+  AGE,
+  type CustomResourceDefinition,
+  column,
+  definition,
+  type PrinterColumn,
+} from './crd.ts';
 import { USER_SCHEMA } from './user-schema.ts';
 
 const COLUMNS: readonly PrinterColumn[] = [
@@ -22,7 +28,3 @@ export const USER_CRD: CustomResourceDefinition = definition({
   schema: USER_SCHEMA,
   subresources: { status: {} },
 });
-
-function column(name: string, jsonPath: string, description: string): PrinterColumn {
-  return { name, type: 'string', jsonPath, description };
-}

@@ -4,7 +4,6 @@ export const USER_CONDITION_MEANINGS = {
   Ready:
     'On an EtcdUser: the user matches its spec in etcd, and its Secret has all that is needed to connect.',
 } as const;
-export type UserConditionType = keyof typeof USER_CONDITION_MEANINGS;
 
 export const USER_REASONS = {
   UserReady: 'The user may do what spec.permissions says, and nothing else. Nothing to do.',

@@ -15,21 +15,21 @@ export class Journal {
 
   /** `uid` is the EtcdCluster's, so that a new cluster of the same name starts empty. */
   read(key: ClusterKey, uid: string): Outcomes {
-    const entry = this.#entries.get(textOf(key));
+    const entry = this.#entries.get(keyText(key));
     return entry?.uid === uid ? entry.outcomes : NOTHING;
   }
 
   write(key: ClusterKey, uid: string, outcomes: Outcomes): void {
-    if (outcomes.size === 0) this.#entries.delete(textOf(key));
-    else this.#entries.set(textOf(key), { uid, outcomes });
+    if (outcomes.size === 0) this.#entries.delete(keyText(key));
+    else this.#entries.set(keyText(key), { uid, outcomes });
   }
 
   /** Called when the cluster is deleted. */
   forget(key: ClusterKey): void {
-    this.#entries.delete(textOf(key));
+    this.#entries.delete(keyText(key));
   }
 }
 
-function textOf({ namespace, name }: ClusterKey): string {
+export function keyText({ namespace, name }: ClusterKey): string {
   return `${namespace}/${name}`;
 }

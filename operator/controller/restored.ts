@@ -7,10 +7,8 @@ import { RESTORED_HASH_DEADLINE_MS, STATUS_DEADLINE_MS } from './limits.ts';
 
 export async function observeRestored(
   { member, clock }: RoundPorts,
-  {
-    objects,
-    first,
-  }: { readonly objects: ObservedObjects; readonly first?: MemberEndpoint | undefined },
+  objects: ObservedObjects,
+  first: MemberEndpoint | undefined,
   stopping: AbortSignal,
 ): Promise<Pick<ObservedObjects, 'restoring'>> {
   const { restoring, pods, cluster } = objects;

@@ -87,12 +87,10 @@ export async function runRound(
       observeMembers(ports, objects, within),
     ),
   );
-  const [first] = own;
-  const seen = {
-    ...members,
-    ...(await signals.awaitMembers(observeRestored(ports, { objects, first }, signals.stopping))),
-  };
-  const observed = { ...seen, ...seedIdOf(objects), outcomes: before };
+  const restored = await signals.awaitMembers(
+    observeRestored(ports, objects, own[0], signals.stopping),
+  );
+  const observed = { ...members, ...restored, ...seedIdOf(objects), outcomes: before };
   // Requests canceled by the shutdown must not count as unresponsive members.
   if (signals.stopping.aborted) return { kind: 'stopped', acts: 0 };
   const result = slots.plan(key, observed, ports.clock.nowMs());
@@ -102,7 +100,7 @@ export async function runRound(
   journal.write(key, uid, outcomes);
   if (signals.stopping.aborted) return { kind: 'stopped', acts };
   try {
-    await writeStatus(ports, { cluster, result, ending: signals.ending });
+    await writeStatus(ports, cluster, result, signals.ending);
   } catch (cause) {
     // Use an event, since no condition can be written.
     const message = `the status was not written: ${messageOf(cause)}`;
@@ -219,15 +217,10 @@ async function observeLoaded(
 ): Promise<ReadonlyMap<string, LoadedCertificates>> {
   const isAsked = cluster.status?.caRotation !== undefined || isChangingEncryption(cluster);
   if (!isAsked) return new Map();
-  const answers = await Promise.all(
-    endpoints.map((endpoint) => ask(endpoint).catch(() => undefined)),
+  const answers = await Promise.allSettled(
+    endpoints.map(async (endpoint) => [endpoint.name, await ask(endpoint)] as const),
   );
-  return new Map(
-    endpoints.flatMap(({ name }, index) => {
-      const answer = answers[index];
-      return answer === undefined ? [] : [[name, answer] as const];
-    }),
-  );
+  return new Map(answers.filter((each) => each.status === 'fulfilled').map(({ value }) => value));
 }
 
 /**
@@ -287,11 +280,9 @@ function failedStatus(cause: unknown): StatusResult & { readonly kind: 'failed' 
 
 async function writeStatus(
   { kube, clock }: RoundPorts,
-  {
-    cluster,
-    result,
-    ending,
-  }: { readonly cluster: EtcdCluster; readonly result: Plan; readonly ending: AbortSignal },
+  cluster: EtcdCluster,
+  result: Plan,
+  ending: AbortSignal,
 ): Promise<void> {
   if (!result.isStatusChanged) return;
   const isReleased = result.actions.some((action) => action.kind === 'removeFinalizer');

@@ -1,7 +1,9 @@
 // Finds the cluster or member that a command refers to.
+
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
+import { podSelector, selectorText } from '../api/labels.ts';
 import { decodeCluster, decodeMember } from '../kube/decode.ts';
 import type { Workplace } from './command-context.ts';
 
@@ -34,4 +36,9 @@ export async function findMember(
 ): Promise<EtcdMember> {
   if (name === undefined) throw badArgs('the name of a member is missing');
   return decodeMember(await workplace.get(workplace.own(`etcdmembers/${name}`)));
+}
+
+/** A label selector for all member Pods. */
+export function podsOf({ metadata }: EtcdCluster): string {
+  return selectorText(podSelector(metadata.name));
 }

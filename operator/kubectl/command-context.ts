@@ -1,17 +1,18 @@
 // The context of a command: kubectl's connection flags, and the API server that they name.
+
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { printErrorLine } from '../../lib/process/output.ts';
 import { type ConfiguredConnection, openConnection } from '../kube/connection.ts';
-import { isJson, type Json, listAt } from '../kube/decode.ts';
+import { isJson, type Json, listAt, recordAt } from '../kube/decode.ts';
 import { podNamespace } from '../kube/own-pod.ts';
 import { type QueryValue, Rest } from '../kube/rest.ts';
 import { FOLLOW_MS, QUESTION_MS } from './limits.ts';
 
 export const WORKPLACE_FLAGS: readonly FlagSpec[] = [
-  text('namespace', 'namespace of the cluster (default: that of the context)', 'n'),
-  text('context', 'context of the kubeconfig (default: the current one)'),
-  text('kubeconfig', 'kubeconfig (default: as kubectl)'),
+  textFlag('namespace', 'namespace of the cluster (default: that of the context)', 'n'),
+  textFlag('context', 'context of the kubeconfig (default: the current one)'),
+  textFlag('kubeconfig', 'kubeconfig (default: as kubectl)'),
 ];
 
 /** Named in managedFields for what the plugin changes. */
@@ -26,15 +27,15 @@ export class Workplace {
   #isAnnounced = false;
 
   constructor(flags: FlagSet) {
-    const kubeconfig = orNothing(flags.text('kubeconfig'));
+    const kubeconfig = flags.text('kubeconfig') || undefined;
     this.#connection = openConnection(kubeconfig, {
-      context: orNothing(flags.text('context')),
+      context: flags.text('context') || undefined,
       isAttended: true,
     });
     this.#rest = new Rest(this.#connection);
     const { context, namespace } = this.#connection;
     const named = context === undefined ? undefined : namespace;
-    this.namespace = orNothing(flags.text('namespace')) ?? named ?? podNamespace() ?? 'default';
+    this.namespace = flags.text('namespace') || (named ?? podNamespace() ?? 'default');
     this.kubectlFlags = [
       ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
       // The current context may change while a command runs.
@@ -89,8 +90,7 @@ export class Workplace {
     this.announce();
     const query = { fieldManager: FIELD_MANAGER };
     const request = { method: 'POST', path, query, body, timeoutMs: QUESTION_MS } as const;
-    const created = await this.#rest.request(request);
-    return isJson(created) ? created : {};
+    return recordAt(await this.#rest.request(request));
   }
 
   async patch(path: string, body: Json): Promise<void> {
@@ -120,15 +120,11 @@ export class Workplace {
     return this.#rest.lines({ method: 'GET', path, query, timeoutMs: FOLLOW_MS }, never);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#connection.close();
   }
 }
 
-function text(name: string, usage: string, short?: string): FlagSpec {
+export function textFlag(name: string, usage: string, short?: string): FlagSpec {
   return { name, kind: 'text', initial: '', usage, ...(short === undefined ? {} : { short }) };
-}
-
-function orNothing(value: string): string | undefined {
-  return value === '' ? undefined : value;
 }

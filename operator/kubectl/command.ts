@@ -17,13 +17,9 @@ export function command(about: About, work: Work): Command {
     ...rest,
     run: async (invocation) => {
       if (invocation.args.length > argsMax) throw badArgs(`usage: kubectl etcd-ts ${about.use}`);
-      const workplace = new Workplace(invocation.flags);
-      try {
-        if (!isReading) workplace.announce();
-        await work(workplace, invocation);
-      } finally {
-        workplace.close();
-      }
+      using workplace = new Workplace(invocation.flags);
+      if (!isReading) workplace.announce();
+      await work(workplace, invocation);
     },
   };
 }

@@ -40,19 +40,12 @@ export const consoleCommand: Command = command(
     const [, scheme, port = DEFAULT_PORT] = listenUrlOf(cluster) ?? [];
     const member = chooseMember(cluster);
     const tls = scheme === 'https' ? await tlsFor(workplace, cluster, member) : undefined;
-    const ways = await forwardPorts(workplace, [member], Number(port));
-    try {
-      const served = await serveConsole(
-        { address: ways.addresses[0] ?? '', tls },
-        flags.int('port'),
-      );
-      writeOut(`the console of ${member} is at ${served.url}\npress Ctrl-C to stop\n`);
-      const isStopped = await Promise.race([interrupted(), ways.ended.then(() => false)]);
-      served.close();
-      if (!isStopped) throw new ExitError(Exit.badConnection, `lost the connection to ${member}`);
-    } finally {
-      ways.close();
-    }
+    using ways = await forwardPorts(workplace, [member], Number(port));
+    const served = await serveConsole({ address: ways.addresses[0] ?? '', tls }, flags.int('port'));
+    writeOut(`the console of ${member} is at ${served.url}\npress Ctrl-C to stop\n`);
+    const isStopped = await Promise.race([interrupted(), ways.ended.then(() => false)]);
+    served.close();
+    if (!isStopped) throw new ExitError(Exit.badConnection, `lost the connection to ${member}`);
   },
 );
 

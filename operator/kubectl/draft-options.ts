@@ -38,12 +38,10 @@ export function optionsOf(drafting: Drafting, volumeSize: string): Json {
 /** Returns the arguments for the new members. */
 function carry(drafting: Drafting): readonly string[] {
   const { settings, notes } = drafting;
-  const [args, gates, harmless, foreign]: [string[], string[], string[], string[]] = [
-    [],
-    [],
-    [],
-    [],
-  ];
+  const args: string[] = [];
+  const gates: string[] = [];
+  const harmless: string[] = [];
+  const foreign: string[] = [];
   for (const name of settings.unread) lose(drafting, name, 'the settings in it could not be read');
   for (const name of settings.names) {
     const fate = fateOf(name);

@@ -4,7 +4,8 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -76,8 +77,7 @@ async function runOnAll(
   let missing = names(false);
   const run: Use = (environment, _directory, isByName) => {
     if (isByName) missing = [];
-    const words = [...process.execArgv, ETCDCTL, ...(isByName ? args : args.toSpliced(flagAt, 1))];
-    return exitCodeOf(process.execPath, words, environment);
+    return etcdctl(isByName ? args : args.toSpliced(flagAt, 1), environment);
   };
   await within(workplace, cluster, run, { members: names(true), args });
   if (missing.length > 0)
@@ -107,9 +107,7 @@ export async function runEtcdctl(
   cluster: EtcdCluster,
   args: readonly string[],
 ): Promise<void> {
-  const run: Use = (environment) =>
-    exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], environment);
-  await within(workplace, cluster, run, { args });
+  await within(workplace, cluster, (environment) => etcdctl(args, environment), { args });
 }
 
 /**
@@ -126,7 +124,7 @@ export async function runEtcdctlAtLeader(
     const leader = await leaderEndpoint(environment);
     const there =
       leader === undefined ? environment : { ...environment, ETCDCTL_ENDPOINTS: leader };
-    return await exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], there);
+    return await etcdctl(args, there);
   });
 }
 
@@ -189,39 +187,30 @@ async function within(
   use: Use,
   { members = healthyVoters(cluster), args = [] }: Reach = {},
 ): Promise<void> {
-  const directory = mkdtempSync(join(tmpdir(), 'kubectl-etcd-ts-'));
+  using listeners = new DisposableStack();
   // Survive signals in order to delete the directory. The child exits on the same signal.
   const stay = (): void => {};
-  process.on('SIGINT', stay);
-  process.on('SIGTERM', stay);
-  let exitCode: number;
-  try {
-    const credentials = await credentialsFor(workplace, cluster, directory);
-    const scheme = encryptionOf(cluster).includes('client') ? 'https' : 'http';
-    const environmentFor = (hosts: readonly string[]): Environment => ({
-      ...credentials,
-      ETCDCTL_ENDPOINTS: hosts.map((host) => `${scheme}://${host}`).join(','),
-    });
-    if (members.length === 0) {
-      throw new ExitError(Exit.badConnection, `no member of ${cluster.metadata.name} is healthy`);
-    }
-    const byName = environmentFor(
-      (cluster.status?.endpoints ?? []).map((url) => new URL(url).host),
-    );
-    const isByName =
-      workplace.canCallMembersByName ||
-      (workplace.isInPod && !(await isElsewhere(cluster, { ...byName, ...timeoutsIn(args) })));
-    const ports = isByName ? undefined : await forwardPorts(workplace, members);
-    try {
-      exitCode = await use(ports ? environmentFor(ports.addresses) : byName, directory, isByName);
-    } finally {
-      ports?.close();
-    }
-  } finally {
-    rmSync(directory, { recursive: true });
-    process.off('SIGINT', stay);
-    process.off('SIGTERM', stay);
+  for (const signal of ['SIGINT', 'SIGTERM']) {
+    process.on(signal, stay);
+    listeners.defer(() => void process.off(signal, stay));
   }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'kubectl-etcd-ts-'));
+  const directory = temporary.path;
+  const credentials = await credentialsFor(workplace, cluster, directory);
+  const scheme = encryptionOf(cluster).includes('client') ? 'https' : 'http';
+  const environmentFor = (hosts: readonly string[]): Environment => ({
+    ...credentials,
+    ETCDCTL_ENDPOINTS: hosts.map((host) => `${scheme}://${host}`).join(','),
+  });
+  if (members.length === 0) {
+    throw new ExitError(Exit.badConnection, `no member of ${cluster.metadata.name} is healthy`);
+  }
+  const byName = environmentFor((cluster.status?.endpoints ?? []).map((url) => new URL(url).host));
+  const isByName =
+    workplace.canCallMembersByName ||
+    (workplace.isInPod && !(await isElsewhere(cluster, { ...byName, ...timeoutsIn(args) })));
+  using ports = isByName ? undefined : await forwardPorts(workplace, members);
+  const exitCode = await use(ports ? environmentFor(ports.addresses) : byName, directory, isByName);
   if (exitCode !== 0) throw new SilentExit(exitCode);
 }
 
@@ -267,15 +256,16 @@ export async function secretAt(
   return (key) => Buffer.from(textAt(data, key) ?? '', 'base64').toString();
 }
 
-function exitCodeOf(
+function etcdctl(args: readonly string[], environment: Environment): Promise<number> {
+  return exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], environment);
+}
+
+async function exitCodeOf(
   program: string,
   args: readonly string[],
   environment: Environment,
 ): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const env = { ...process.env, ...environment };
-    const child = spawn(program, args, { stdio: 'inherit', env });
-    child.once('error', reject);
-    child.once('close', (code) => resolve(code ?? Exit.interrupted));
-  });
+  const env = { ...process.env, ...environment };
+  const [code] = await once(spawn(program, args, { stdio: 'inherit', env }), 'close');
+  return code ?? Exit.interrupted;
 }

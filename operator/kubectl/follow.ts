@@ -54,10 +54,9 @@ export class Follower {
   }
 
   async ready(): Promise<void> {
-    await this.until((cluster) => {
-      const isReady = findCondition(cluster.status?.conditions, 'Ready')?.status === 'True';
-      return isReady || cluster.spec.replicas === 0 ? undefined : progressOf(cluster);
-    });
+    await this.until((cluster) =>
+      isReady(cluster) || cluster.spec.replicas === 0 ? undefined : progressOf(cluster),
+    );
     writeOut(`${this.#name} is ready\n`);
   }
 
@@ -79,6 +78,10 @@ export class Follower {
 function unlessFinal(error: unknown): string {
   if (error instanceof KubeError && error.isFinal) throw error;
   return `the API server does not answer: ${messageOf(error)}`;
+}
+
+export function isReady({ status }: EtcdCluster): boolean {
+  return findCondition(status?.conditions, 'Ready')?.status === 'True';
 }
 
 export function progressOf({ status }: EtcdCluster): string {

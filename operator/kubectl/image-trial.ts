@@ -6,9 +6,9 @@ import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { Pod } from '../api/kube-objects.ts';
 import { AGENT_CONTAINER } from '../api/names.ts';
 import { decodePod, type Json } from '../kube/decode.ts';
+import { podsOf } from './clusters.ts';
 import type { Workplace } from './command-context.ts';
 import { POLL_MS } from './limits.ts';
-import { podsOf } from './pods.ts';
 
 /** Resolves with the problem, or undefined. */
 export async function tryImage(

@@ -5,10 +5,9 @@ import type { Command } from '../../lib/command-line/command.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { recordAt, textAt } from '../kube/decode.ts';
-import { findCluster } from './clusters.ts';
+import { findCluster, podsOf } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
-import { podsOf } from './pods.ts';
 
 export const logsCommand: Command = command(
   {

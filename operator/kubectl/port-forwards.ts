@@ -7,10 +7,9 @@ import { PORTS } from '../api/names.ts';
 import type { Workplace } from './command-context.ts';
 import { FORWARD_MS } from './limits.ts';
 
-export interface Ways {
+export interface Ways extends Disposable {
   /** "127.0.0.1:40321", one for each member. */
   readonly addresses: readonly string[];
-  readonly close: () => void;
   /** Resolves when any port forward ends, for example because its Pod was deleted. */
   readonly ended: Promise<void>;
 }
@@ -21,29 +20,22 @@ export async function forwardPorts(
   members: readonly string[],
   port: number = PORTS.client,
 ): Promise<Ways> {
-  const started: ChildProcess[] = [];
-  const close = (): void => {
-    for (const child of started) child.kill();
-  };
+  using started = new DisposableStack();
   const ends: Promise<void>[] = [];
   const opened: Promise<string>[] = [];
-  try {
-    for (const member of members) {
-      const forward = ['port-forward', `pod/${member}`, '--address=127.0.0.1', `:${port}`];
-      const child = spawn('kubectl', [...kubectlFlags, ...forward], {
-        stdio: [signsIn && isatty(0) ? 'inherit' : 'ignore', 'pipe', 'pipe'],
-      });
-      started.push(child);
-      ends.push(new Promise((done) => child.once('close', done)));
-      opened.push(whenOpen(child, member, signsIn));
-      // Each kubectl signs in by itself, and a person can answer only one prompt at a time.
-      if (signsIn) await opened.at(-1);
-    }
-    return { addresses: await Promise.all(opened), close, ended: Promise.race(ends) };
-  } catch (error) {
-    close();
-    throw error;
+  for (const member of members) {
+    const forward = ['port-forward', `pod/${member}`, '--address=127.0.0.1', `:${port}`];
+    const child = spawn('kubectl', [...kubectlFlags, ...forward], {
+      stdio: [signsIn && isatty(0) ? 'inherit' : 'ignore', 'pipe', 'pipe'],
+    });
+    started.defer(() => void child.kill());
+    ends.push(new Promise((done) => child.once('close', done)));
+    opened.push(whenOpen(child, member, signsIn));
+    // Each kubectl signs in by itself, and a person can answer only one prompt at a time.
+    if (signsIn) await opened.at(-1);
   }
+  const addresses = await Promise.all(opened);
+  return Object.assign(started.move(), { addresses, ended: Promise.race(ends) });
 }
 
 /** With `signsIn`, a prompt is shown and may take any time. */

@@ -13,6 +13,7 @@ import { isJson, type Json, recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
+import { textFlag } from './command-context.ts';
 import { REPORT_LINES } from './limits.ts';
 import { logOf, podNames } from './logs.ts';
 
@@ -36,15 +37,7 @@ export const reportCommand: Command = command(
     use: 'report [cluster]',
     short: 'Writes objects, events and logs of a cluster into a directory',
     long: 'Without Secrets, keys, values and passwords. Review the files before sharing them.',
-    flags: [
-      {
-        name: 'output',
-        short: 'o',
-        kind: 'text',
-        initial: '',
-        usage: 'directory (default: the name of the cluster and "-report")',
-      },
-    ],
+    flags: [textFlag('output', 'directory (default: the name of the cluster and "-report")', 'o')],
     argsMax: 1,
     isReading: true,
   },

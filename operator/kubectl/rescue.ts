@@ -20,6 +20,7 @@ import { listAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
+import { textFlag } from './command-context.ts';
 import { Follower, failure, progressOf, WAIT_FLAGS } from './follow.ts';
 import { annotate } from './requests.ts';
 
@@ -30,12 +31,7 @@ export const restoreCommand: Command = command(
     long: 'Later writes are lost. Members stop only when the data is verified; their volumes are kept.',
     flags: [
       { name: 'yes', kind: 'bool', initial: 'false', usage: 'confirm replacing the current data' },
-      {
-        name: 'to-time',
-        kind: 'text',
-        initial: '',
-        usage: 'moment of the archive, like 2026-12-24T14:00:00Z, or latest',
-      },
+      textFlag('to-time', 'moment of the archive, like 2026-12-24T14:00:00Z, or latest'),
       { name: 'abort', kind: 'bool', initial: 'false', usage: 'return to the old volumes' },
       ...WAIT_FLAGS,
     ],

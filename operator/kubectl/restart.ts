@@ -12,7 +12,7 @@ import type { Json } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
-import { Follower, failure, progressOf, WAIT_FLAGS } from './follow.ts';
+import { Follower, failure, isReady, progressOf, WAIT_FLAGS } from './follow.ts';
 
 /** The annotation that `kubectl rollout restart` sets, which GitOps tools expect. */
 const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
@@ -81,8 +81,4 @@ export async function roll(
     `${escapeControls(progressOf(ended))}; "kubectl etcd-ts restart ${name} --now" does not wait\n`,
   );
   return undefined;
-}
-
-function isReady({ status }: EtcdCluster): boolean {
-  return findCondition(status?.conditions, 'Ready')?.status === 'True';
 }

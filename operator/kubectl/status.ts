@@ -4,9 +4,8 @@ import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { decodeBackup, recordAt, textAt } from '../kube/decode.ts';
-import { findCluster, findClusters } from './clusters.ts';
+import { findCluster, findClusters, podsOf } from './clusters.ts';
 import { command } from './command.ts';
-import { podsOf } from './pods.ts';
 import { drawCluster } from './tree.ts';
 
 export const statusCommand: Command = command(

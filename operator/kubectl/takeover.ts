@@ -22,6 +22,7 @@ import { KubeError, unlessMissing } from '../kube/kube-error.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
+import { textFlag } from './command-context.ts';
 import { draftCluster } from './draft.ts';
 import { OPERATOR_NAMESPACE } from './draft-policies.ts';
 import { Follower, failure, WAIT_FLAGS } from './follow.ts';
@@ -35,12 +36,7 @@ const draftCommand = command(
     use: 'draft <statefulset> <cluster>',
     short: 'Prints an EtcdCluster that takes over a StatefulSet',
     flags: [
-      {
-        name: 'root-secret',
-        kind: 'text',
-        initial: '',
-        usage: "Secret with root's password under the key password",
-      },
+      textFlag('root-secret', "Secret with root's password under the key password"),
       {
         name: 'copy-secrets',
         kind: 'bool',
@@ -135,12 +131,10 @@ const GOALS: Readonly<Record<Stage, Takeover['phase']>> = {
   Abort: 'Aborted',
 };
 
-const SCALE_DOWN: FlagSpec = {
-  name: 'scale-down',
-  kind: 'text',
-  initial: '',
-  usage: "the source's StatefulSet, which is scaled down whenever a member has to stop",
-};
+const SCALE_DOWN: FlagSpec = textFlag(
+  'scale-down',
+  "the source's StatefulSet, which is scaled down whenever a member has to stop",
+);
 
 const ACCEPT: FlagSpec = {
   name: 'accept',
@@ -224,12 +218,9 @@ async function withdraw(workplace: Workplace, before: EtcdCluster): Promise<void
 }
 
 function refuseIfLate(cluster: EtcdCluster, stage: Stage): void {
-  const {
-    metadata: { name },
-    spec,
-  } = cluster;
+  const { name } = cluster.metadata;
   const takeover = takeoverOf(cluster);
-  if (takeover === undefined || spec.bootstrap?.takeover === undefined)
+  if (takeover === undefined || cluster.spec.bootstrap?.takeover === undefined)
     throw badArgs(`${name} has no spec.bootstrap.takeover`);
   const { phase } = takeover;
   const isLate = {

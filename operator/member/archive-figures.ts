@@ -2,16 +2,9 @@
 // their meaning.
 import { ARCHIVE_RANGES_MAX } from '../api/limits.ts';
 import type { ArchiveFigures } from '../model/observed.ts';
-import { metricValue, readMetrics } from './metrics-text.ts';
+import { metricValue } from './metrics-text.ts';
 
 /** Undefined if the member writes no archive. */
-export async function readArchiveFigures(
-  clientUrl: string,
-  signal: AbortSignal,
-): Promise<ArchiveFigures | undefined> {
-  return parseArchiveFigures(await readMetrics(clientUrl, signal));
-}
-
 export function parseArchiveFigures(metrics: string): ArchiveFigures | undefined {
   const figure = (name: string): number | undefined => metricValue(metrics, `etcd_archive_${name}`);
   const lagSeconds = figure('lag_seconds');

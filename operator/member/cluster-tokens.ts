@@ -83,13 +83,9 @@ export class ClusterTokens implements TokenSource {
 
 /** A token, or undefined while authentication is off. */
 export async function logIn(way: Way, password: Password): Promise<string | undefined> {
-  const client = clientOf(way, { credentials: password });
-  try {
-    await connected(client);
-    return await client.caller.tokens?.token();
-  } finally {
-    client.close();
-  }
+  await using client = clientOf(way, { credentials: password });
+  await connected(client);
+  return await client.caller.tokens?.token();
 }
 
 /** The password is wrong, or there is no such user. */

@@ -26,19 +26,20 @@ import type {
   Restrictions,
   SilentReport,
 } from '../model/observed.ts';
-import { readArchiveFigures } from './archive-figures.ts';
+import { parseArchiveFigures } from './archive-figures.ts';
 import type { PasswordSource, Way } from './cluster-tokens.ts';
 import { ClusterUsers, wayOf } from './cluster-users.ts';
 import { isCompacted } from './compaction.ts';
 import { compareData } from './compare-data.ts';
 import { codeOf } from './error-code.ts';
 import { FIRST_LIST_PATIENCE_MS, LEADER_SEARCH_MS, QUERY_TIMEOUT_MS } from './limits.ts';
-import { readLoaded } from './loaded-certificates.ts';
+import { parseLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
+import { readMetrics } from './metrics-text.ts';
 import { isolateLookups } from './name-lookups.ts';
 import { connected, succeedsWithin } from './own-delay.ts';
-import { readRestoreProgress } from './restore-progress.ts';
+import { parseRestoreProgress } from './restore-progress.ts';
 import { readSilentReport } from './silent-report.ts';
 import { tryAccess } from './try-access.ts';
 import { verifyLearner } from './verify-learner.ts';
@@ -179,14 +180,10 @@ export class EtcdMembers {
       this.#clients.get(endpoint).maintenance.alarms(queryOptions(signal)),
     );
     const { alarms } = await firstOf(asked);
-    const raised: Alarm[] = [];
-    for (const { memberId, alarm } of alarms) {
-      if (alarm === ALARM_NUMBERS.NOSPACE)
-        raised.push({ memberId: hex(memberId), type: 'NOSPACE' });
-      if (alarm === ALARM_NUMBERS.CORRUPT)
-        raised.push({ memberId: hex(memberId), type: 'CORRUPT' });
-    }
-    return raised;
+    return alarms.flatMap(({ memberId, alarm }) => {
+      const type = (['NOSPACE', 'CORRUPT'] as const).find((each) => ALARM_NUMBERS[each] === alarm);
+      return type === undefined ? [] : { memberId: hex(memberId), type };
+    });
   }
 
   /** Whether authentication is enabled, and the state of these users. */
@@ -214,11 +211,11 @@ export class EtcdMembers {
   }
 
   async loaded({ url }: MemberEndpoint, signal: AbortSignal): Promise<LoadedCertificates> {
-    return await readLoaded(url, signal);
+    return parseLoaded(await readMetrics(url, signal));
   }
 
   async archive({ url }: MemberEndpoint, signal: AbortSignal): Promise<ArchiveFigures | undefined> {
-    return await readArchiveFigures(url, signal);
+    return parseArchiveFigures(await readMetrics(url, signal));
   }
 
   async isCompacted(endpoint: MemberEndpoint, signal: AbortSignal): Promise<boolean> {
@@ -229,7 +226,7 @@ export class EtcdMembers {
     { url }: MemberEndpoint,
     signal: AbortSignal,
   ): Promise<RestoreProgress | undefined> {
-    return await readRestoreProgress(url, signal);
+    return parseRestoreProgress(await readMetrics(url, signal));
   }
 
   async account(
@@ -346,11 +343,8 @@ async function readDisk(
   options: CallOptions,
 ): Promise<DiskReport | undefined> {
   try {
-    const {
-      stalledMs,
-      lastScrubMs: _,
-      ...report
-    } = await client.maintenance.diskStatus(url, options);
+    const status = await client.maintenance.diskStatus(url, options);
+    const { stalledMs, lastScrubMs: _, ...report } = status;
     return { ...report, isStalled: stalledMs > 0 };
   } catch {
     // Go etcd and earlier releases lack the method. The status call reports any other failure.

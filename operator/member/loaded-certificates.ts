@@ -9,7 +9,6 @@ import type {
   LoadedCertificate,
   LoadedCertificates,
 } from '../model/loaded.ts';
-import { readMetrics } from './metrics-text.ts';
 
 const LOADED = 'etcd_server_tls_certificate_expiration_timestamp_seconds';
 const LAST_HANDSHAKE = 'etcd_server_tls_last_handshake_timestamp_seconds';
@@ -17,14 +16,6 @@ const LAST_CALL = 'etcd_server_last_connection_timestamp_seconds';
 const CONNECTED = 'etcd_server_tls_connected_client_info';
 const NAMES: readonly string[] = [LOADED, LAST_HANDSHAKE, LAST_CALL, CONNECTED];
 const USES: readonly LoadedAs[] = ['authority', 'server', 'client'];
-
-/** Rejects if the member does not respond. */
-export async function readLoaded(
-  clientUrl: string,
-  signal: AbortSignal,
-): Promise<LoadedCertificates> {
-  return parseLoaded(await readMetrics(clientUrl, signal));
-}
 
 export function parseLoaded(metrics: string): LoadedCertificates {
   const certificates: LoadedCertificate[] = [];

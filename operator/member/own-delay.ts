@@ -26,13 +26,8 @@ export async function connected(client: EtcdClient, signal?: AbortSignal): Promi
 
 /** Whether `asked` succeeds within the delay. */
 export function succeedsWithin(delayMs: number, asked: Promise<unknown>): Promise<boolean> {
-  return new Promise((resolve) => {
-    const cancel = afterAttending(SYSTEM_TIMERS, delayMs, () => resolve(false));
-    void asked
-      .then(
-        () => resolve(true),
-        () => resolve(false),
-      )
-      .finally(cancel);
-  });
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const cancel = afterAttending(SYSTEM_TIMERS, delayMs, () => resolve(false));
+  void Promise.allSettled([asked]).then(([{ status }]) => resolve(status === 'fulfilled'));
+  return promise.finally(cancel);
 }

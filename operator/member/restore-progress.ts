@@ -1,15 +1,8 @@
 // Reads the progress of a restore from the metrics of ctl/backup/progress-page.ts.
 import type { RestoreProgress } from '../model/observed.ts';
-import { metricValue, readMetrics } from './metrics-text.ts';
+import { metricValue } from './metrics-text.ts';
 
-/** Undefined between two phases. `clientUrl` is the member's future client URL. */
-export async function readRestoreProgress(
-  clientUrl: string,
-  signal: AbortSignal,
-): Promise<RestoreProgress | undefined> {
-  return parseRestoreProgress(await readMetrics(clientUrl, signal));
-}
-
+/** Undefined between two phases. */
 export function parseRestoreProgress(metrics: string): RestoreProgress | undefined {
   const phase = /^etcd_restore_phase\{phase="([a-z ]{1,64})"\} 1$/m.exec(metrics)?.[1];
   if (phase === undefined) return undefined;

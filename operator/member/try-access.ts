@@ -41,7 +41,7 @@ async function needsPassword(
   tls: TlsOptions | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const client = new EtcdClient({
+  await using client = new EtcdClient({
     endpoints: [url],
     dialTimeoutMs: DIAL_TIMEOUT_MS,
     ...(tls && { tls }),
@@ -54,8 +54,6 @@ async function needsPassword(
     // The certificate's name was taken as a user.
     if (['permissionDenied', 'userNotFound'].includes(codeOf(error))) return false;
     throw error;
-  } finally {
-    client.close();
   }
 }
 

@@ -1,9 +1,11 @@
 // Resources, placement and security of the containers that run etcd-ts-backup. Each level overrides
 // the one before: the members' settings, spec.backupPods of the cluster, the EtcdBackup.
+
 import { INHERITED_POD_FIELDS } from '../api/backup-pod-schema.ts';
 import type { EtcdClusterSpec } from '../api/etcd-cluster.ts';
 import type { PassedOn } from '../api/kube-objects.ts';
 import type { StringMap } from '../api/meta.ts';
+import { recordOf } from '../api/pod-rules.ts';
 import { parseAmount } from '../api/quantity.ts';
 import { AGENT_RESOURCES } from './limits.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
@@ -94,8 +96,4 @@ export function withDefaultResources(resources: PassedOn = {}): PassedOn {
 
 function isAbove(one: unknown, other: unknown): boolean {
   return one !== undefined && parseAmount(String(one)) > parseAmount(String(other));
-}
-
-function recordOf(value: unknown): PassedOn {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
 }

@@ -10,15 +10,15 @@ import { isSwitchSpreading, serviceProblems, switchServices } from '../objects/k
 import { RETURNED_START_MS } from '../view/limits.ts';
 import { canRemoveVoter } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
-import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
+import { type ClusterView, type MemberView, namesOf, stayingVoters } from '../view/view.ts';
 import { whyUnsafe } from './join.ts';
-import { awaitUser, blocked, namesOfAll, pluginCommand, transfer, working } from './steps.ts';
+import { awaitUser, blocked, pluginCommand, transfer, working } from './steps.ts';
 
 export function handOver(view: ClusterView, takeover: Takeover): Step {
   const ours = stayingVoters(view);
   const away = ours.filter((member) => !isServing(member));
   if (away.length > 0 || ours.length < Math.max(view.spec.replicas, 1)) {
-    return working(`waiting for ${namesOfAll(away) || 'the new members'} to serve`);
+    return working(`waiting for ${namesOf(away) || 'the new members'} to serve`);
   }
   const unsafe = whyUnsafe(view);
   if (unsafe !== undefined) return unsafe;

@@ -9,8 +9,9 @@ import { type Action, normal, warning } from '../../model/action.ts';
 import { EVICTION_SHOWN_MS } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
+import { namesOf } from '../view/view.ts';
 import { nextTakeover } from './phases.ts';
-import { namesOfAll, pluginCommand } from './steps.ts';
+import { pluginCommand } from './steps.ts';
 
 export function takeoverIn(
   view: ClusterView,
@@ -39,7 +40,7 @@ const EVICTED =
   "something else removed new members, as Bitnami's pre-upgrade job does at every helm upgrade. They are added again; suspend upgrades and GitOps syncs of the source until the takeover is done";
 
 function returnedText(records: readonly SourceRecord[]): string {
-  return `${namesOfAll(records)} came back after the removal, as Bitnami's Pods do. The source's members are now removed only after you have stopped them, one at a time`;
+  return `${namesOf(records)} came back after the removal, as Bitnami's Pods do. The source's members are now removed only after you have stopped them, one at a time`;
 }
 
 /** For the condition Degraded. */

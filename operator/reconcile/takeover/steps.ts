@@ -25,10 +25,6 @@ export function acceptAdvice(name: string): string {
   return `add ${name} to spec.bootstrap.takeover.accept`;
 }
 
-export function namesOfAll(members: readonly { readonly name: string }[]): string {
-  return members.map(({ name }) => name).join(', ');
-}
-
 export function transfer(from: MemberView | SourceMember, to: MemberView | SourceMember): Step {
   const message = `transferring leadership from ${from.name} to ${to.name}`;
   const ids = { leaderId: from.listed?.id ?? '', targetId: to.listed?.id ?? '' };

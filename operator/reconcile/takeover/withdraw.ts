@@ -7,10 +7,16 @@ import { switchServicesBack } from '../objects/kept-services.ts';
 import { hasUsedVolume } from '../view/pod-problems.ts';
 import { votersOf } from '../view/source.ts';
 import { changePhase, type Step } from '../view/step.ts';
-import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
+import {
+  type ClusterView,
+  isLeaving,
+  type MemberView,
+  namesOf,
+  stayingVoters,
+} from '../view/view.ts';
 import { whyUnsafe } from './join.ts';
 import { spareVotes } from './phases.ts';
-import { blocked, namesOfAll, transfer, working } from './steps.ts';
+import { blocked, transfer, working } from './steps.ts';
 
 export function abortTakeover(view: ClusterView): Step {
   const switches = switchServicesBack(view);
@@ -51,7 +57,7 @@ function dismissOne(
     // Without an endpoint, a stranger counts as down.
     if (view.unknownMembers.length > 0) return whyUnsafe(view);
     return blocked(
-      `removing ${namesOfAll(stuck)} would risk the quorum: start the members that are down`,
+      `removing ${namesOf(stuck)} would risk the quorum: start the members that are down`,
     );
   }
   if (member === undefined) return undefined;

@@ -3,7 +3,7 @@
 
 import type { PassedOn, Pod } from '../../api/kube-objects.ts';
 import type { StringMap } from '../../api/meta.ts';
-import { recordOf } from '../../api/pod-rules.ts';
+import { recordOf, recordsOf } from '../../api/pod-rules.ts';
 import type { ObservedNode } from '../../model/observed.ts';
 
 export const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
@@ -60,10 +60,6 @@ export function selects(
     Object.entries(recordOf(matchLabels)).every(([key, value]) => labels[key] === value) &&
     recordsOf(matchExpressions).every((each) => holds(each, labels[String(each['key'])]))
   );
-}
-
-export function recordsOf(list: unknown): readonly PassedOn[] {
-  return Array.isArray(list) ? list.map(recordOf) : [];
 }
 
 function holds({ operator, values }: PassedOn, label: string | undefined): boolean {

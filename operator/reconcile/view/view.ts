@@ -281,6 +281,6 @@ export function isJoining({ phase }: MemberView): boolean {
   return phase === 'Pending' || phase === 'Joining' || phase === 'Syncing';
 }
 
-export function namesOf(members: readonly MemberView[]): string {
+export function namesOf(members: readonly { readonly name: string }[]): string {
   return members.map(({ name }) => name).join(', ');
 }
