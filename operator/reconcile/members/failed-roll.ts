@@ -5,12 +5,12 @@
 import { isFailing, isStarting, withSymptom } from '../view/pod-problems.ts';
 import { isTimerPaused, replacementDueMs } from '../view/replacement-timer.ts';
 import type { Step } from '../view/step.ts';
-import { isOnUnprovenVersion } from '../view/unproven-version.ts';
+import { holdsRoll } from '../view/unproven-version.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
-/** True if the member is on an unproven version, and crashes or has exceeded its time to start. */
+/** True if the member holds the roll, and crashes or has exceeded its time to start. */
 export function hasFailedRoll(view: ClusterView, member: MemberView): boolean {
-  if (member.isHealthy || !isOnUnprovenVersion(view, member)) return false;
+  if (member.isHealthy || !holdsRoll(view, member)) return false;
   const isOverdue = !isTimerPaused(view, member) && replacementDueMs(view, member) <= view.nowMs;
   return isFailing(member) || (isOverdue && !isStarting(view, member));
 }

@@ -22,7 +22,7 @@ import {
 } from '../view/pod-problems.ts';
 import { replacementDueMs } from '../view/replacement-timer.ts';
 import { changePhase, type Step, withoutMarks } from '../view/step.ts';
-import { isOnUnprovenVersion } from '../view/unproven-version.ts';
+import { holdsRoll } from '../view/unproven-version.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../view/view.ts';
 import { haltRoll, hasFailedRoll } from './failed-roll.ts';
 
@@ -92,7 +92,7 @@ export function replaceUnhealthy(view: ClusterView): Step | undefined {
 /** True if a new member could do better, once this one's time is up. */
 function isReplaceable(view: ClusterView, member: MemberView): boolean {
   if (member.isHealthy || member.isPodReady || member.isForeign) return false;
-  if (isOnUnprovenVersion(view, member)) return false;
+  if (holdsRoll(view, member)) return false;
   const isSpared =
     hasImageProblem(view, member) || isOutOfMemory(member) || isStarting(view, member);
   return member.isVolumeLost || !isSpared;

@@ -19,7 +19,7 @@ import { CLOSED_NODE_WAIT_FACTOR, LAST_NODE_WAIT_FACTOR } from './limits.ts';
 import { isNodeDeleted, nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
 import { admits } from './node-filters.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
-import { isOnUnprovenVersion } from './unproven-version.ts';
+import { holdsRoll } from './unproven-version.ts';
 import { doWritesNeedAbsentVoter } from './usage.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
@@ -138,7 +138,7 @@ function closedState(view: ClusterView, member: MemberView, pod: Pod): string | 
   const { cordoned, tainted, full } = schedulerReportOf(pod);
   if (node === undefined && cordoned > 0) return 'seems to be cordoned';
   // The first Pod of a roll that fits no node halts the roll instead.
-  if (isOnUnprovenVersion(view, member)) return undefined;
+  if (holdsRoll(view, member)) return undefined;
   if (node === undefined) return tainted + full > 0 ? 'may be tainted or full' : undefined;
   return full > 0 && admits(nodeNameOf(member) ?? '', node, pod) ? 'has no room' : undefined;
 }
