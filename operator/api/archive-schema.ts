@@ -9,15 +9,14 @@ import {
   recipientNames,
 } from './encryption-schema.ts';
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
-import {
-  ARCHIVE_INTERVAL_MS_MAX,
-  ARCHIVE_INTERVAL_MS_MIN,
-  ARCHIVE_KEYS_MAX,
-  ARCHIVE_RANGES_MAX,
-} from './limits.ts';
+import { ARCHIVE_KEYS_MAX, ARCHIVE_RANGES_MAX } from './limits.ts';
 import type { Rule } from './rule.ts';
 import { flag, list, record, type Schema, text } from './schema.ts';
 import { DURATION_PATTERN, parseDuration } from './time.ts';
+
+/** More than one segment per second is not worth its cost, and members accept at most an hour. */
+const ARCHIVE_INTERVAL_MS_MIN = 1_000;
+const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
 
 export const ARCHIVE_SCHEMA: Schema = record(
   'Continuous archive of the log, from which any moment can be restored. Needs the image of etcd-ts. A change rolls the members.',

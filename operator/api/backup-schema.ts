@@ -4,10 +4,14 @@ import { BACKUP_POD_FIELDS } from './backup-pod-schema.ts';
 import { BUCKET_SCHEMA } from './bucket-schema.ts';
 import { CONDITION_SCHEMA } from './condition-schema.ts';
 import { RECIPIENTS_SCHEMA, recipientNames } from './encryption-schema.ts';
-import { BACKUP_ATTEMPTS_MAX, BACKUPS_KEPT_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
 import { flag, keyedList, record, type Schema, text, whole } from './schema.ts';
 import { DURATION_PATTERN } from './time.ts';
+
+/** Ten consecutive failures indicate a cause that needs manual attention. */
+const BACKUP_ATTEMPTS_MAX = 10;
+/** Each backup is an object that is listed: a year of daily ones, and a week of hourly ones. */
+const BACKUPS_KEPT_MAX = 366;
 
 export const BACKUP_PHASES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Deleting'] as const;
 

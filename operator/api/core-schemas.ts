@@ -3,8 +3,10 @@
 // running cluster could no longer be edited. Enums therefore include the empty string where
 // Kubernetes treats it as unset.
 import { CORE_TYPES } from './gen/core-types.ts';
-import { CORE_ITEMS_MAX } from './limits.ts';
 import { flag, LABEL_VALUE, list, record, type Schema, whole } from './schema.ts';
+
+/** Lists within Kubernetes' own types. No rule iterates over them, and no known spec has more. */
+const CORE_ITEMS_MAX = 256;
 
 const QUANTITY: Extra = {
   // Kubernetes also accepts fractions of a byte (100m), with a warning.

@@ -1,8 +1,10 @@
 // The schemas of spec.leadership and status.leadership.
 import { DEFAULTS } from './defaults.ts';
-import { PREFERRED_ZONES_MAX } from './limits.ts';
 import { list, record, type Schema, text, whole } from './schema.ts';
 import { DURATION_PATTERN } from './time.ts';
+
+/** More zones than a cluster has members. */
+const PREFERRED_ZONES_MAX = 16;
 
 export const LEADERSHIP_SCHEMA: Schema = record(
   'Where the leader should run. A change restarts no member.',

@@ -27,28 +27,16 @@ export const HEARTBEATS_PER_ELECTION_MIN = 5;
 /** With less than a minute, a member whose Pod only moves between nodes would be replaced. */
 export const UNHEALTHY_AFTER_MS_MIN = 60_000;
 
-/** More than one segment per second is not worth its cost, and members accept at most an hour. */
-export const ARCHIVE_INTERVAL_MS_MIN = 1_000;
-export const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
-
 /**
  * A message longer than this is cut; the API server refuses conditions with more than 32768
  * characters.
  */
 export const MESSAGE_LENGTH_MAX = 1024;
 
-/** Lists within Kubernetes' own types. No rule iterates over them, and no known spec has more. */
-export const CORE_ITEMS_MAX = 256;
-
 /** Transferring leadership and syncing the store take seconds. */
 export const GRACE_SECONDS_MIN = 10;
 /** A Pod that hangs for longer holds up drains and rolls. */
 export const GRACE_SECONDS_MAX = 3600;
-
-/** Ten consecutive failures indicate a cause that needs manual attention. */
-export const BACKUP_ATTEMPTS_MAX = 10;
-/** Each backup is an object that is listed: a year of daily ones, and a week of hourly ones. */
-export const BACKUPS_KEPT_MAX = 366;
 
 /** The longest common name of a certificate (RFC 5280), which carries the username. */
 export const USERNAME_LENGTH_MAX = 64;
@@ -67,9 +55,6 @@ export const ARCHIVE_RANGES_MAX = 16;
 
 /** Audit rules, and names in one: the policy must fit an environment variable of 128 KiB. */
 export const AUDIT_ITEMS_MAX = 15;
-
-/** More zones than a cluster has members. */
-export const PREFERRED_ZONES_MAX: number = 16;
 
 /** Entries of each list in status.takeover: several for each of nine members. */
 export const TAKEOVER_RECORDS_MAX = 64;

@@ -5,7 +5,9 @@ import { messageOf } from '../../lib/base/message-of.ts';
 import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
 import { checkCallerBlocks } from '../../lib/process/tls-problems.ts';
 import type { CertificateFacts, Lifetime } from '../model/secrets.ts';
-import { BUNDLE_CERTIFICATES_MAX } from './limits.ts';
+
+/** CA bundles have a few certificates. A larger one is damaged or malicious. */
+const BUNDLE_CERTIFICATES_MAX = 100;
 
 /** The PEM data of a Secret. Missing entries are undefined. */
 export interface Material {

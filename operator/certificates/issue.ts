@@ -12,7 +12,11 @@ import { isIP } from 'node:net';
 import type * as Schema from '@peculiar/asn1-schema';
 import type * as X509 from '@peculiar/asn1-x509';
 import type { CertificateTemplate } from '../model/secrets.ts';
-import { BACKDATED_MS, SERIAL_BYTES } from './limits.ts';
+
+/** Keeps a new certificate valid on nodes whose clocks are behind. */
+const BACKDATED_MS = 300_000;
+/** RFC 5280 allows 20. Serial numbers are random, so that they are unique within a CA. */
+const SERIAL_BYTES = 16;
 
 /** PEM texts. */
 export interface KeyPair {

@@ -31,9 +31,13 @@ import { EtcdMembers } from '../member/etcd-members.ts';
 import { findClusterDomain } from './cluster-domain.ts';
 import type { OperatorConfig } from './flags.ts';
 import { type Page, servePages } from './http-pages.ts';
-import { FLUSH_MS_MAX, STOP_MS_MAX } from './limits.ts';
 import { OperatorMetrics } from './operator-metrics.ts';
 import { SYSTEM_CLOCK } from './system-clock.ts';
+
+/** Time for running rounds to finish: well under a Pod's 30 s grace period. */
+const STOP_MS_MAX = 15_000;
+/** How long events may take to be written at the end. */
+const FLUSH_MS_MAX = 3_000;
 
 const LEASE_NAME = 'etcd-ts-operator';
 const OK: Page = { status: 200, text: 'ok\n' };

@@ -9,13 +9,12 @@ import type { MemberEndpoint } from '../model/observed.ts';
 import type { Outcomes, Refusal } from '../model/outcome.ts';
 import { withAttempt } from '../reconcile/view/failures.ts';
 import { objectOf, withOutcome } from '../reconcile/view/outcomes.ts';
-import {
-  KUBE_ACTION_DEADLINE_MS,
-  MEMBERSHIP_CHANGE_DEADLINE_MS,
-  VERIFY_DEADLINE_MS,
-} from './limits.ts';
+import { KUBE_ACTION_DEADLINE_MS, MEMBERSHIP_CHANGE_DEADLINE_MS } from './limits.ts';
 import type { ControllerClock, KubePort, MemberPort } from './ports.ts';
 import { refusalOf } from './refusal.ts';
+
+/** Go etcd reads its whole database for a hash: 8 GiB at 50 MiB a second. */
+const VERIFY_DEADLINE_MS = 180_000;
 
 export interface RoundPorts {
   readonly kube: KubePort;

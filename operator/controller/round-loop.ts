@@ -6,17 +6,25 @@ import { afterAttending } from '../../lib/base/attending.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { ClusterKey } from '../model/observed.ts';
 import type { RoundSignals } from './execution.ts';
-import {
-  CONCURRENT_RECONCILES,
-  JITTER_FRACTION,
-  SLOW_MEMBERS_MS,
-  SLOW_MEMBERS_TICK_MS_MAX,
-  STATUS_AGE_MS_MAX,
-  STOP_GRACE_MS,
-} from './limits.ts';
 import type { ControllerClock, ControllerLog } from './ports.ts';
 import type { RoundResult } from './round.ts';
 import { type QueueListener, WorkQueue } from './work-queue.ts';
+
+/** Clusters reconciled concurrently. Each mostly waits for the network. */
+const CONCURRENT_RECONCILES = 4;
+/**
+ * Time after which a round that waits for members releases its worker. Healthy members answer
+ * sooner, and unresponsive clusters must not occupy all workers.
+ */
+const SLOW_MEMBERS_MS = 200;
+/** The most that a late tick counts toward it. Less than for a deadline, since rounds add load. */
+const SLOW_MEMBERS_TICK_MS_MAX = 40;
+/** Spreads simultaneously scheduled rounds by up to this fraction of their delay. */
+const JITTER_FRACTION = 0.1;
+/** A round is attempted at least this often despite failures, so the status is at most 30 s old. */
+const STATUS_AGE_MS_MAX = 20_000;
+/** Time for running actions when the operator stops: enough for one write to a busy API server. */
+const STOP_GRACE_MS = 5_000;
 
 export interface LoopOptions {
   readonly clock: ControllerClock;

@@ -4,8 +4,13 @@
 //
 //    add -> waiting (soonest time wins) -> due -> running -> done -> (waiting again, if added meanwhile)
 import { backoffMs } from '../../lib/base/backoff.ts';
-import { BACKOFF_DOUBLINGS_MAX, BACKOFF_MS_MAX, BACKOFF_MS_MIN } from './limits.ts';
 import type { ControllerClock } from './ports.ts';
+
+/** controller-runtime's exponential backoff. */
+const BACKOFF_MS_MIN = 5;
+const BACKOFF_MS_MAX = 1_000_000;
+/** Doublings after which the backoff has reached its maximum. */
+const BACKOFF_DOUBLINGS_MAX = 18;
 
 interface Waiting {
   readonly dueMs: number;

@@ -7,16 +7,23 @@ import { messageOf } from '../../lib/base/message-of.ts';
 import { formatTime } from '../api/time.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError, unlessMissing, unlessThere } from './kube-error.ts';
-import {
-  EVENT_ATTEMPTS_MAX,
-  EVENT_MESSAGE_LENGTH_MAX,
-  EVENT_RETRY_MS_MAX,
-  EVENT_SERIES_MS,
-  EVENTS_KNOWN_MAX,
-  EVENTS_PENDING_MAX,
-} from './limits.ts';
 import type { Log } from './log.ts';
 import { pause, retryWaitMs } from './pause.ts';
+
+/**
+ * Enough pending Events for hundreds of clusters starting at once. Beyond it the oldest are
+ * dropped.
+ */
+const EVENTS_PENDING_MAX = 10_000;
+/** Events remembered for counting repeats. */
+const EVENTS_KNOWN_MAX = 1_000;
+/** A repeat within this time increments the count of the existing event. */
+const EVENT_SERIES_MS = 600_000;
+/** client-go's values: an event is dropped after about two minutes of failures. */
+const EVENT_ATTEMPTS_MAX = 12;
+const EVENT_RETRY_MS_MAX = 10_000;
+/** The API server refuses Events with longer messages. */
+const EVENT_MESSAGE_LENGTH_MAX = 1024;
 
 export interface Subject {
   readonly apiVersion: string;

@@ -3,15 +3,19 @@
 import { FIELD_MANAGER } from '../api/names.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
-import {
-  LIST_PAGE_ITEMS,
-  LIST_TIMEOUT_MS,
-  WATCH_GRACE_MS,
-  WATCH_SECONDS_MIN,
-  WATCH_SECONDS_SPREAD,
-} from './limits.ts';
 import { type Place, pathOfPlace, type Resource } from './resource.ts';
 import type { Rest } from './rest.ts';
+
+/** Lists may be large. */
+const LIST_TIMEOUT_MS = 60_000;
+const LIST_PAGE_ITEMS = 500;
+/**
+ * The server ends a watch after this time, and the client slightly later, to detect dead
+ * connections.
+ */
+const WATCH_SECONDS_MIN = 60;
+const WATCH_SECONDS_SPREAD = 30;
+const WATCH_GRACE_MS = 15_000;
 
 export interface Selection {
   readonly namespace?: string | undefined;

@@ -9,14 +9,15 @@ import { messageOf } from '../../lib/base/message-of.ts';
 import { recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError, unlessMissing } from './kube-error.ts';
-import {
-  LEASE_DURATION_MS,
-  LEASE_RETRY_MS,
-  RELEASED_LEASE_MS,
-  RENEW_DEADLINE_MS,
-} from './limits.ts';
 import type { Log } from './log.ts';
 import { pause } from './pause.ts';
+
+/** client-go's values. A leader that cannot renew in time stops before another can take over. */
+const LEASE_DURATION_MS = 15_000;
+const RENEW_DEADLINE_MS = 10_000;
+const LEASE_RETRY_MS = 2_000;
+/** Duration written into a Lease that is released, as client-go does: 0 is not valid. */
+const RELEASED_LEASE_MS = 1_000;
 
 export interface ElectionOptions {
   readonly api: KubeApi;

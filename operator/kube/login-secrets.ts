@@ -10,7 +10,6 @@ import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
 import { recordAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
 import { type Owners, ownersOf } from './name-holder.ts';
 import {
   ageFor,
@@ -21,6 +20,11 @@ import {
   secretText,
   secretValue,
 } from './secret-reader.ts';
+
+/** Random bytes of a generated password: the size of an AES-256 key. */
+const PASSWORD_BYTES = 32;
+/** bcrypt's limit. */
+const PASSWORD_BYTES_MAX = 72;
 
 export interface Login {
   readonly user: string;

@@ -8,15 +8,19 @@ import type { ObservedNode, ObservedObjects } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
-import {
-  NODE_AGE_MS,
-  NODE_DEADLINE_MS,
-  NODES_EXAMINED_MAX,
-  NODES_KNOWN_MAX,
-  NODES_LISTED_MAX,
-  SUSPECT_NODE_AGE_MS,
-} from './limits.ts';
+import { SUSPECT_NODE_AGE_MS } from './limits.ts';
 import { NodeRoom } from './node-room.ts';
+
+/** Zones do not change, and a Node whose Pods are ready is alive. */
+const NODE_AGE_MS = 300_000;
+/** A round does without its Nodes rather than wait for them. */
+const NODE_DEADLINE_MS = 5_000;
+/** Nodes that are searched for a free one. Each takes about 20 kB. */
+const NODES_LISTED_MAX = 100;
+/** Nodes whose Pods are read to find room for a member. Each takes about 1 MB. */
+export const NODES_EXAMINED_MAX = 5;
+/** Kubernetes supports 5,000 Nodes. */
+const NODES_KNOWN_MAX = 5_000;
 
 const LABEL_ZONE = 'topology.kubernetes.io/zone';
 

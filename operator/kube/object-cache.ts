@@ -4,8 +4,10 @@
 
 import type { ObjectMeta } from '../api/meta.ts';
 import type { ClusterKey } from '../model/observed.ts';
-import { GONE_KNOWN_MAX } from './limits.ts';
 import type { Kind, KindMap } from './resource.ts';
+
+/** UIDs of deleted objects to remember: far more than the number of concurrent writes. */
+const GONE_KNOWN_MAX = 1_000;
 
 interface Stored {
   readonly metadata: ObjectMeta;

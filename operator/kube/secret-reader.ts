@@ -7,9 +7,18 @@ import type { Material } from '../certificates/inspect.ts';
 import { type Json, listAt, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { unlessMissing } from './kube-error.ts';
-import { SECRET_AGE_MS, SECRET_UNUSED_MS, SECRETS_KNOWN_MAX } from './limits.ts';
 import { keyOf } from './object-cache.ts';
 import type { Place } from './resource.ts';
+
+/**
+ * How long a Secret is cached. The kubelet takes as long to deliver a new one to members. A missing
+ * Secret is looked up in every round.
+ */
+const SECRET_AGE_MS = 60_000;
+/** Six Secrets for each of hundreds of clusters. Beyond it, unused entries are evicted. */
+export const SECRETS_KNOWN_MAX = 4_096;
+/** A Secret in use is read again sooner: every minute for a cluster, every five for a user. */
+export const SECRET_UNUSED_MS = 600_000;
 
 /** `before` is the previously cached content. */
 export type SecretDecoder<Content> = (raw: unknown, before: Content | undefined) => Content;

@@ -7,7 +7,11 @@ import { type ConfiguredConnection, openConnection } from '../kube/connection.ts
 import { isJson, type Json, listAt, recordAt } from '../kube/decode.ts';
 import { podNamespace } from '../kube/own-pod.ts';
 import { type QueryValue, Rest } from '../kube/rest.ts';
-import { FOLLOW_MS, QUESTION_MS } from './limits.ts';
+
+/** The timeout of one API server request, while a user waits. */
+const QUESTION_MS = 30_000;
+/** The longest Node timer: about 24 days. */
+const FOLLOW_MS = 2_147_483_647;
 
 export const WORKPLACE_FLAGS: readonly FlagSpec[] = [
   textFlag('namespace', 'namespace of the cluster (default: that of the context)', 'n'),

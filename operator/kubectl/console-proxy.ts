@@ -7,7 +7,9 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import { Agent, request as secureRequest } from 'node:https';
 import { pipeline } from 'node:stream';
 import { type DialSettings, dialOptions } from '../../lib/process/tls-options.ts';
-import { TOKEN_BYTES } from './limits.ts';
+
+/** The size of the token in the console's URL: 128 bits cannot be guessed. */
+const TOKEN_BYTES = 16;
 
 export interface Upstream {
   /** "127.0.0.1:40321" */

@@ -12,8 +12,10 @@ import { placementOf } from './draft-placement.ts';
 import { policiesOf } from './draft-policies.ts';
 import { domainOf, hasTls, tlsOf } from './draft-tls.ts';
 import type { Drafting, DraftRequest } from './drafting.ts';
-import { DRAFT_MEMORY_MIN } from './limits.ts';
 import type { SecretKey } from './source-settings.ts';
+
+/** The lowest memory limit that members are tested with; docs/sizing.md. */
+const DRAFT_MEMORY_MIN = '256Mi';
 
 export interface Draft {
   readonly cluster: Json;

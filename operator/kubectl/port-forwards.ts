@@ -5,7 +5,9 @@ import { isatty } from 'node:tty';
 import { writeError } from '../../lib/process/output.ts';
 import { PORTS } from '../api/names.ts';
 import type { Workplace } from './command-context.ts';
-import { FORWARD_MS } from './limits.ts';
+
+/** kubectl has to find the Pod's node and connect to its kubelet. */
+const FORWARD_MS = 30_000;
 
 export interface Ways extends Disposable {
   /** "127.0.0.1:40321", one for each member. */

@@ -14,8 +14,10 @@ import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
 import { textFlag } from './command-context.ts';
-import { REPORT_LINES } from './limits.ts';
 import { logOf, podNames } from './logs.ts';
+
+/** Log lines per member in a report: hours for a healthy member, minutes for a failing one. */
+const REPORT_LINES = 5_000;
 
 const LEFT_OUT = '(left out)';
 /** This annotation repeats the whole object, including its values. */

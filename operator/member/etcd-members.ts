@@ -32,7 +32,6 @@ import { ClusterUsers, wayOf } from './cluster-users.ts';
 import { isCompacted } from './compaction.ts';
 import { compareData } from './compare-data.ts';
 import { codeOf } from './error-code.ts';
-import { FIRST_LIST_PATIENCE_MS, LEADER_SEARCH_MS, QUERY_TIMEOUT_MS } from './limits.ts';
 import { parseLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
@@ -44,6 +43,12 @@ import { readSilentReport } from './silent-report.ts';
 import { tryAccess } from './try-access.ts';
 import { verifyLearner } from './verify-learner.ts';
 
+/** How long a change waits for the leader's status: the rest of its deadline is for a follower. */
+const LEADER_SEARCH_MS = 3_000;
+/** The caller's signal ends a query far sooner. This ends one that nobody awaits any more. */
+const QUERY_TIMEOUT_MS = 60_000;
+/** A healthy member lists the members sooner, so the others are rarely asked too. */
+const FIRST_LIST_PATIENCE_MS = 100;
 /** etcd's alarm type numbers. */
 const ALARM_NUMBERS = { NOSPACE: 1, CORRUPT: 2 } as const;
 

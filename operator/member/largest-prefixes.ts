@@ -4,8 +4,15 @@
 import type { EtcdClient } from '../../client/client.ts';
 import { keyRange, toBytes } from '../../client/key-range.ts';
 import { formatBytes } from '../api/quantity.ts';
-import { PREFIX_LENGTH_BARE, PREFIX_SAMPLE, PREFIXES_LOOKED_AT, PREFIXES_TOLD } from './limits.ts';
 
+/** Kubernetes has about eighty kinds of objects; each prefix costs two short requests. */
+const PREFIXES_LOOKED_AT = 200;
+/** The number of prefixes that fit in an event. */
+const PREFIXES_TOLD = 5;
+/** Values sampled per prefix. Each may be up to 1.5 MiB. */
+const PREFIX_SAMPLE = 8;
+/** The prefix length for keys without separators. */
+const PREFIX_LENGTH_BARE = 3;
 /** Separators within keys, as in Kubernetes' /registry/KIND/... */
 const SEPARATORS: ReadonlySet<number> = new Set(toBytes('/:.'));
 /** "/registry/pods/" has this many separators. */

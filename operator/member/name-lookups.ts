@@ -7,7 +7,12 @@
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { DNS_QUERY_TIMEOUT_MS, DNS_QUERY_TRIES, SYSTEM_LOOKUP_PATIENCE_MS } from './limits.ts';
+
+/** The wait for the system's resolver before DNS is queried directly. Connecting may take 1.5 s. */
+const SYSTEM_LOOKUP_PATIENCE_MS = 250;
+/** The timeout of a DNS query. With one retry, a lookup fails after about three seconds. */
+const DNS_QUERY_TIMEOUT_MS = 1000;
+const DNS_QUERY_TRIES = 2;
 
 type Addresses = readonly [LookupAddress, ...LookupAddress[]];
 type Lookup = (host: string, options: LookupOptions) => Promise<readonly LookupAddress[]>;

@@ -3,9 +3,11 @@
 
 import { PORTS } from '../api/names.ts';
 import type { MaintenanceWork } from '../model/maintenance.ts';
-import { VERIFY_QUESTION_MS } from './limits.ts';
 import type { ReachedMember } from './maintain.ts';
 import { readMetrics } from './metrics-text.ts';
+
+/** The quick questions before a learner's hash must not use up the long deadline of that hash. */
+const VERIFY_QUESTION_MS = 5_000;
 
 type Verification = MaintenanceWork & { readonly kind: 'verify' };
 

@@ -1,8 +1,5 @@
 // The durations and sizes used in member manifests.
 
-/** etcd's default, used if the spec sets none. */
-export const DEFAULT_QUOTA_BYTES = 2_147_483_648;
-
 /**
  * Transferring leadership and syncing the database take seconds. The rest allows for a hung disk.
  */

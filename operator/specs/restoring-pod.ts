@@ -1,6 +1,7 @@
 // Builds the Pod of a first member that starts from a backup: the normal Pod with an init container
 // that restores the data. If restarted, that container leaves existing data unchanged. Once the
 // member has booted, its next Pod is a normal one.
+
 import { OPERATOR_USER } from '../api/auth.ts';
 import type { BucketSpec } from '../api/etcd-backup.ts';
 import { fingerprint } from '../api/hash.ts';
@@ -11,6 +12,7 @@ import {
   clusterLabels,
   RESTORE_COMPONENT,
 } from '../api/labels.ts';
+import { QUOTA_BYTES_DEFAULT } from '../api/limits.ts';
 import { clusterToken, DATA_MOUNT, type MemberPlace, PORTS, peerUrl } from '../api/names.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import type { AgentPod } from '../model/backups.ts';
@@ -18,7 +20,6 @@ import { agentSettings } from './agent-settings.ts';
 import { type Agent, agentContainer, agentPod } from './backup-pod.ts';
 import { bucketAccess } from './bucket-access.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
-import { DEFAULT_QUOTA_BYTES } from './limits.ts';
 
 const DATA = { name: 'data', mountPath: DATA_MOUNT } as const;
 
@@ -128,7 +129,7 @@ function restoreAgent(
     mountPath: `/etc/${name}`,
     readOnly: true,
   }));
-  const quota = parseQuantity(spec.options.quotaBackendBytes ?? '') ?? DEFAULT_QUOTA_BYTES;
+  const quota = parseQuantity(spec.options.quotaBackendBytes ?? '') ?? QUOTA_BYTES_DEFAULT;
   const args = [
     'restore',
     ...(source.toTime === undefined ? [source.file ?? ''] : [`--to-time=${source.toTime}`]),

@@ -3,7 +3,9 @@
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { formatTime } from '../../api/time.ts';
 import type { ArchiveFigures } from '../../model/observed.ts';
-import { ARCHIVE_RANGES_NAMED_MAX } from '../view/limits.ts';
+
+/** Time ranges that the condition Archived names: its message is read in one line. */
+const ARCHIVE_RANGES_NAMED_MAX = 4;
 
 export type Ranges = NonNullable<NonNullable<EtcdClusterStatus['archive']>['restorable']>;
 

@@ -21,8 +21,10 @@ import { problemsText } from '../../api/validation.ts';
 import { type EventText, normal, warning } from '../../model/action.ts';
 import type { BackupAct, BackupStep, ObservedBackups } from '../../model/backups.ts';
 import { buildDeleteAgent, buildSaveAgent } from '../../specs/backup-pod.ts';
-import { BACKUP_RETRY_MS } from '../view/limits.ts';
 import { agentEnd, readReport } from './report.ts';
+
+/** Before the second attempt; twice as long before each further one. */
+const BACKUP_RETRY_MS = 15_000;
 
 export interface Situation {
   readonly observed: ObservedBackups;

@@ -8,13 +8,14 @@ import { type Action, normal, warning } from '../../model/action.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import { sealedCluster } from '../../specs/initial-cluster.ts';
 import { buildPod } from '../../specs/pod.ts';
-import { CHECK_VALID_MS } from '../view/limits.ts';
 import { dueAtMs, podOutcome } from '../view/outcomes.ts';
 import { hasOldPod } from '../view/pod-problems.ts';
 import { exceededQuota, fitsInstead, quotaCounts } from '../view/pod-quota.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 
+/** How long a dry run stays valid at most. */
+const CHECK_VALID_MS = 600_000;
 /** With such a webhook, the result is known only when the Pod is really created. */
 const UNSUPPORTED = /does not support dry run/;
 

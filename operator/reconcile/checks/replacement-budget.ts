@@ -1,9 +1,11 @@
 // Enforces replacement.maxPerHour, so that a fault that every new member meets does not cause
 // endless replacements.
 import { parseTime } from '../../api/time.ts';
-import { REPLACEMENTS_KEPT } from '../view/limits.ts';
 import type { Latches } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
+
+/** The number of replacement times to retain; covers the largest maxPerHour. */
+const REPLACEMENTS_KEPT = 60;
 
 const HOUR_MS = 3_600_000;
 

@@ -22,11 +22,13 @@ import { withRaisedRevision } from '../../specs/restoring-pod.ts';
 import { awaitDryRun } from '../checks/pod-dry-run.ts';
 import { deletePod } from '../objects/pods.ts';
 import { memberOfUrls } from '../view/identity.ts';
-import { ALONE_DEADLINE_MS } from '../view/limits.ts';
 import { isVolumeGoing, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step, withoutMarks } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { answerTo, keepsRevision } from './survivor.ts';
+
+/** A cluster of one elects itself in seconds. */
+const ALONE_DEADLINE_MS = 60_000;
 
 type Recovery = NonNullable<EtcdClusterStatus['recovery']>;
 

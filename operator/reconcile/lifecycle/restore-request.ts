@@ -16,7 +16,6 @@ import { type Action, normal, warning } from '../../model/action.ts';
 import { whyNoKey } from '../backups/keys.ts';
 import type { Restoring } from '../backups/restore.ts';
 import { evaluateDryRun } from '../checks/pod-dry-run.ts';
-import { RESTORE_AHEAD_MS_MAX } from '../view/limits.ts';
 import { quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -29,6 +28,9 @@ import {
   restoreStep,
 } from './restore-state.ts';
 import { previousClaims } from './restore-volumes.ts';
+
+/** How far a restore time may be ahead of the operator's clock, to allow for clock skew. */
+const RESTORE_AHEAD_MS_MAX = 60_000;
 
 type Source = NonNullable<Restoring['source']>;
 /** The step that follows from a request, or why it is refused. */

@@ -5,11 +5,13 @@ import { EARLIER_CLUSTERS_MAX } from '../../api/limits.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { restoredBy } from '../backups/report.ts';
 import { notBootstrapped } from '../backups/restore.ts';
-import { RESTORE_PROGRESS_MS } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { fetchPod, fetchState } from './restore-fetch.ts';
 import { clipped, outcomeOfRestore } from './restore-state.ts';
+
+/** Minimum interval between writes of restore progress, which changes in every round. */
+const RESTORE_PROGRESS_MS = 5_000;
 
 type Kept = Pick<
   EtcdClusterStatus,

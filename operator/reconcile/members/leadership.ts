@@ -5,11 +5,18 @@ import { backoffMs } from '../../../lib/base/backoff.ts';
 import { DEFAULTS } from '../../api/defaults.ts';
 import { formatTime, parseDuration, parseTime } from '../../api/time.ts';
 import { isReliable } from '../view/fitness.ts';
-import { LEADER_BACKOFF_MS_MAX, LEADER_BACKOFF_MS_MIN } from '../view/limits.ts';
 import { zoneOf, zoneRank } from '../view/placement.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { lastingSuccessorsOf, moveLeader } from './successors.ts';
+
+/**
+ * The wait between moves to a preferred zone starts here and doubles, since each extends all
+ * leases.
+ */
+const LEADER_BACKOFF_MS_MIN = 60_000;
+/** A zone whose link keeps failing then costs one election an hour. */
+const LEADER_BACKOFF_MS_MAX = 60 * 60_000;
 
 type Leadership = NonNullable<Latches['leadership']>;
 

@@ -21,7 +21,6 @@ import {
 } from '../checks/pod-dry-run.ts';
 import { preflight } from '../checks/preflight.ts';
 import { isReliable } from '../view/fitness.ts';
-import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
 import { ownClosure } from '../view/member-node.ts';
 import { podOutcome } from '../view/outcomes.ts';
 import { compareCrowding } from '../view/placement.ts';
@@ -30,6 +29,12 @@ import { fitsBeside } from '../view/pod-quota.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { membersWanted, needsNewMember } from '../view/surge.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
+
+/** After learners that failed, the next waits 1, 2, 4 ... minutes, at most half an hour. */
+const JOIN_BACKOFF_MS_MIN = 60_000;
+const JOIN_BACKOFF_MS_MAX = 1_800_000;
+/** Attempts to find an unused name. A cluster uses about a dozen out of 14 million. */
+const NAME_ATTEMPTS = 32;
 
 export function scale(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined || view.list === undefined) return undefined;

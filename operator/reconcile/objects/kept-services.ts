@@ -17,9 +17,12 @@ import { tlsSecretNames } from '../../api/tls.ts';
 import { type Action, normal } from '../../model/action.ts';
 import type { ListedMember } from '../../model/observed.ts';
 import { buildClientService } from '../../specs/client-service.ts';
-import { SERVICE_SWITCH_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
 
+/**
+ * Time for kube-proxy on every node to follow a switched Service, before clients must reconnect.
+ */
+const SERVICE_SWITCH_MS = 5_000;
 /** Makes `helm upgrade` leave a Service that the chart no longer has. */
 const HELM_POLICY = 'helm.sh/resource-policy';
 

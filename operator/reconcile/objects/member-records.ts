@@ -11,11 +11,13 @@ import { type Action, type EventText, normal, warning } from '../../model/action
 import { imageToRecord } from '../backups/upgrade-backup.ts';
 import { withoutFutureTimes } from '../view/future-times.ts';
 import { isVouched } from '../view/identity.ts';
-import { REPLAY_POLL_MS } from '../view/limits.ts';
 import { containerKey, isWaiting } from '../view/pod-problems.ts';
 import { isTimerPaused, resumedSinceMs } from '../view/replacement-timer.ts';
 import { failingWith } from '../view/unproven-version.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
+
+/** How often the progress of a member that replays its log is checked and recorded. */
+const REPLAY_POLL_MS = 30_000;
 
 export type MemberRecord = Action & { readonly kind: 'patchMember' };
 

@@ -32,12 +32,17 @@ import { checkPod, evaluateDryRun, isDryRunOutdated } from '../checks/pod-dry-ru
 import { isAwaitingUsers } from '../users/auth.ts';
 import { authoritiesMark } from '../view/authorities.ts';
 import { isFenced } from '../view/fencing.ts';
-import { REFUSALS_BEFORE_FALLBACK } from '../view/limits.ts';
 import { dueAtMs, fallbackOutcome, podOutcome, podVersion } from '../view/outcomes.ts';
 import { exceededQuota } from '../view/pod-quota.ts';
 import { changePhase } from '../view/step.ts';
 import { needsNewMember } from '../view/surge.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
+
+/**
+ * Refusals of a member's new Pod, about 15 s of them, before it gets a Pod of the former spec. A
+ * ResourceQuota takes a moment to notice that the old Pod is gone.
+ */
+const REFUSALS_BEFORE_FALLBACK = 5;
 
 /** Reconciles existing Pods. */
 export function reconcilePods(view: ClusterView): readonly Action[] {

@@ -5,11 +5,13 @@
 import { parseTime } from '../../api/time.ts';
 import { awaitSuccessor } from '../checks/pod-dry-run.ts';
 import { deletePod } from '../objects/pods.ts';
-import { ONLINE_RESIZE_MS } from '../view/limits.ts';
 import { hasFullVolume, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 import { roll } from './roll.ts';
+
+/** A kubelet checks its volumes once a minute. After two checks, it will not resize online. */
+const ONLINE_RESIZE_MS = 150_000;
 
 export function completeResize(view: ClusterView): Step | undefined {
   const pending = stayingVoters(view).filter((member) => pendingSinceMs(member) !== undefined);

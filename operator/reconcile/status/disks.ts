@@ -4,8 +4,10 @@ import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
 import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
 import { formatTime } from '../../api/time.ts';
 import { type Action, warning } from '../../model/action.ts';
-import { REPAIR_SHOWN_MS } from '../view/limits.ts';
 import { type ClusterView, isLeaving } from '../view/view.ts';
+
+/** A repair can be over between two rounds, so it stays in the condition for a while. */
+const REPAIR_SHOWN_MS = 60 * 60_000;
 
 const type = 'DisksHealthy';
 const WORST_FIRST = ['DiskDamaged', 'DiskStalled', 'DiskRepaired'] as const;

@@ -4,11 +4,13 @@
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
-import { PLANNED_STOP_MS_MAX } from '../view/limits.ts';
 import { isFailing } from '../view/pod-problems.ts';
 import { quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, stayingVoters } from '../view/view.ts';
+
+/** Time to replace a Pod, including an image pull. A longer stop counts as a lost quorum. */
+const PLANNED_STOP_MS_MAX = 300_000;
 
 type PlannedStop = Pick<EtcdClusterStatus, 'plannedStop'>;
 

@@ -12,12 +12,7 @@ import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { hasNoSpaceAlarm } from '../view/fitness.ts';
 import type { GrowthStep } from '../view/growth-step.ts';
-import {
-  GROWTH_FACTOR,
-  GROWTH_MS_MAX,
-  SHRINK_ROOM_FRACTION,
-  WAIT_REPORT_MS,
-} from '../view/limits.ts';
+import { GROWTH_FACTOR, SHRINK_ROOM_FRACTION, WAIT_REPORT_MS } from '../view/limits.ts';
 import { ownClosure } from '../view/member-node.ts';
 import {
   hasFullVolume,
@@ -38,6 +33,9 @@ import {
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { whyWindowClosed } from '../view/window.ts';
 import { refusedGrowth } from './volume-expansion.ts';
+
+/** Time to expand volumes and restart members one by one. Taking longer indicates a fault. */
+const GROWTH_MS_MAX = 600_000;
 
 export function growStorage(view: ClusterView): Step | undefined {
   const due = isSteady(view) ? growthDue(view) : undefined;

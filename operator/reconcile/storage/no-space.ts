@@ -12,19 +12,25 @@
 
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
-import {
-  COMPACT_AGAIN_MS,
-  COMPACT_DELETED_MS,
-  COMPACTION_MS,
-  FREE_ENOUGH_FRACTION,
-  RECLAIM_FRACTION_MIN,
-} from '../view/limits.ts';
+import { FREE_ENOUGH_FRACTION } from '../view/limits.ts';
 import { hasFullVolume, hasShortDisk } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { type Usage, usageOf } from '../view/usage.ts';
 import type { ClusterView } from '../view/view.ts';
 import { isGrowing } from './auto-grow.ts';
 import { defragmentNext, type SpaceStatus, spaceOf, withoutCompaction } from './space.ts';
+
+/** A defragmentation that frees less of the database is not worth the pause. */
+const RECLAIM_FRACTION_MIN = 0.05;
+/** Compaction frees records in the background after the call returns. */
+const COMPACTION_MS = 5_000;
+/** Without a new revision, a compaction is repeated only in case it failed. */
+const COMPACT_AGAIN_MS = 300_000;
+/**
+ * A new revision means that keys were deleted. Still wait, since leases expire constantly and a
+ * roll needs a chance to run.
+ */
+const COMPACT_DELETED_MS = 30_000;
 
 export function remedyNoSpace(view: ClusterView): Step | undefined {
   const { list, observed, members, spec, nowMs } = view;

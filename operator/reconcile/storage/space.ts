@@ -8,11 +8,15 @@ import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
 import { moveLeader } from '../members/successors.ts';
-import { DEFRAGMENT_MS_MAX, DEFRAGMENT_RETRY_MS } from '../view/limits.ts';
 import { hasOldConfig, isWaiting } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import { type Usage, usageOf } from '../view/usage.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+
+/** etcd copies a few hundred MiB in a second. */
+const DEFRAGMENT_MS_MAX = 600_000;
+/** Under NOSPACE, the delay before retrying on a member that serves but has not shrunk. */
+const DEFRAGMENT_RETRY_MS = 60_000;
 
 export type SpaceStatus = NonNullable<EtcdClusterStatus['space']>;
 

@@ -9,8 +9,12 @@ import { parseTime } from '../../api/time.ts';
 import { type Action, normal } from '../../model/action.ts';
 import type { ListedMember } from '../../model/observed.ts';
 import { buildCheckPod } from '../../specs/takeover.ts';
-import { CHECK_AGAIN_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
+
+/**
+ * A failed check of a takeover's source runs again after this time, since the source may change.
+ */
+const CHECK_AGAIN_MS = 45_000;
 
 export interface PodCheck extends Partial<Pick<SourceReport, 'quotaBytes'>> {
   readonly obstacles: readonly TakeoverObstacle[];

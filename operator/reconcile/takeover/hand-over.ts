@@ -7,12 +7,14 @@ import { parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
 import { successorsOf } from '../members/successors.ts';
 import { isSwitchSpreading, serviceProblems, switchServices } from '../objects/kept-services.ts';
-import { RETURNED_START_MS } from '../view/limits.ts';
 import { canRemoveVoter } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, namesOf, stayingVoters } from '../view/view.ts';
 import { whyUnsafe } from './join.ts';
 import { awaitUser, blocked, pluginCommand, transfer, working } from './steps.ts';
+
+/** A member of the source that has just added itself is silent because it is starting. */
+const RETURNED_START_MS = 60_000;
 
 export function handOver(view: ClusterView, takeover: Takeover): Step {
   const ours = stayingVoters(view);

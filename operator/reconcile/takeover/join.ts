@@ -10,7 +10,6 @@ import { awaitDryRun } from '../checks/pod-dry-run.ts';
 import { addLearner } from '../members/learner.ts';
 import { scale } from '../members/scale.ts';
 import { deletePod, fence } from '../objects/pods.ts';
-import { EVICTION_PAUSE_MS } from '../view/limits.ts';
 import { outcomeOf } from '../view/outcomes.ts';
 import { hasOldPod } from '../view/pod-problems.ts';
 import { quorumOf } from '../view/quorum.ts';
@@ -21,6 +20,9 @@ import { ALARM_ADVICE } from './check.ts';
 import { spareVotes } from './phases.ts';
 import { referenceOf, UNVERIFIED_COPY } from './reference.ts';
 import { blocked, working } from './steps.ts';
+
+/** Lets the job that evicts members finish, so that it does not evict their successors too. */
+const EVICTION_PAUSE_MS = 30_000;
 
 /** Undefined when all members are there that the phase allows. */
 export function joinSource(view: ClusterView, takeover: Takeover): Step | undefined {

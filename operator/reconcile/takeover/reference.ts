@@ -3,11 +3,14 @@
 
 import { formatBytes } from '../../api/quantity.ts';
 import { isAccepted } from '../../api/takeover.ts';
-import { HASH_BYTES_PER_SECOND, HASH_PAUSE_MS_MAX } from '../view/limits.ts';
 import { votersOf } from '../view/source.ts';
 import { type ClusterView, stayingVoters } from '../view/view.ts';
 import { acceptAdvice } from './steps.ts';
 
+/** How fast Go etcd hashes its database on a busy machine: 422 MB took 16 s. */
+const HASH_BYTES_PER_SECOND = 25 * 1024 ** 2;
+/** A pause of writes up to this is like a change of leader, and is below etcd's shortest lease. */
+const HASH_PAUSE_MS_MAX = 1_000;
 /** The two choices in takeover.accept. */
 const WRITE_PAUSE = 'write-pause';
 export const UNVERIFIED_COPY = 'unverified-copy';

@@ -6,12 +6,14 @@ import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
 import { isTakingOver, type SourceRecord, type Takeover, takeoverOf } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
-import { EVICTION_SHOWN_MS } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { namesOf } from '../view/view.ts';
 import { nextTakeover } from './phases.ts';
 import { pluginCommand } from './steps.ts';
+
+/** An eviction is repaired within minutes, but its cause remains, so it stays in the condition. */
+const EVICTION_SHOWN_MS = 3_600_000;
 
 export function takeoverIn(
   view: ClusterView,

@@ -39,9 +39,14 @@ import {
   type Side,
   sidesOf,
 } from '../view/authorities.ts';
-import { FILES_ARRIVE_MS } from '../view/limits.ts';
 import { type ClusterView, type MemberView, namesOf } from '../view/view.ts';
 import { namesOfOldClients, whyOldClients, whyServerKept } from './old-clients.ts';
+
+/**
+ * Time for a Secret to reach a container that does not report its files. The kubelet syncs once a
+ * minute, from a cache that may be another minute old.
+ */
+const FILES_ARRIVE_MS = 150_000;
 
 export interface Rotation {
   readonly phase: RotationPhase;

@@ -5,8 +5,12 @@ import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildRequests } from '../../specs/cert-manager.ts';
 import { renewalMsOf } from '../view/authorities.ts';
-import { ISSUER_ASKED_MS, ISSUER_URGED_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
+
+/** An issuer whose CA is due for renewal is asked this often, since it may charge for each time. */
+const ISSUER_ASKED_MS = 86_400_000;
+/** The same on the CA's last day and after it, and while an EtcdUser waits for the new CA. */
+const ISSUER_URGED_MS = 3_600_000;
 
 export function reconcileRequests(view: ClusterView): readonly Action[] {
   return buildRequests(view.context, (name) => serialOf(view, name)).flatMap((certificate) => {

@@ -5,12 +5,17 @@
 import { formatTime, parseTime } from '../../api/time.ts';
 import { tlsSecretNames } from '../../api/tls.ts';
 import { leafOf, type Side } from '../view/authorities.ts';
-import {
-  CLIENTS_NAMED_MAX,
-  OLD_CLIENTS_MARGIN_MS,
-  OLD_CLIENTS_WAIT_MS_MAX,
-} from '../view/limits.ts';
 import { type ClusterView, namesOf } from '../view/view.ts';
+
+/** Clients that a condition names as holding up a CA rotation. More would not be read. */
+const CLIENTS_NAMED_MAX = 5;
+/**
+ * How long clients of an old CA can hold up its rotation. Certificates of 90 days are renewed with
+ * 30 left, so theirs are still valid then.
+ */
+const OLD_CLIENTS_WAIT_MS_MAX = 28 * 86_400_000;
+/** That wait also ends this long before the old CA or the members' old certificate expires. */
+const OLD_CLIENTS_MARGIN_MS = 3_600_000;
 
 /** Whom the rotation waits for, and until when at most. `since` is the start of Reissue. */
 export function whyOldClients(

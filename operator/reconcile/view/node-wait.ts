@@ -15,13 +15,20 @@ import type { Pod } from '../../api/kube-objects.ts';
 import { parseTime } from '../../api/time.ts';
 import { equalPlace, freeNodes, fullerZones, hasAnyPlace, type Place } from './free-place.ts';
 import { hasStaticVolume } from './identity.ts';
-import { CLOSED_NODE_WAIT_FACTOR, LAST_NODE_WAIT_FACTOR } from './limits.ts';
 import { isNodeDeleted, nodeNameOf, nodeOf, ownClosure } from './member-node.ts';
 import { admits } from './node-filters.ts';
 import { schedulerReportOf } from './scheduler-report.ts';
 import { holdsRoll } from './unproven-version.ts';
 import { doWritesNeedAbsentVoter } from './usage.ts';
 import type { ClusterView, MemberView } from './view.ts';
+
+/**
+ * In multiples of replacement.unhealthyAfter, the wait for a closed node that is down, or while it
+ * is unknown whether another is free. Half an hour covers a reboot with a firmware update.
+ */
+const CLOSED_NODE_WAIT_FACTOR = 6;
+/** The wait for an uncordoned node that is down while no other is free. It covers a slow reboot. */
+const LAST_NODE_WAIT_FACTOR = 3;
 
 export interface NodeWait {
   readonly message: string;

@@ -1,11 +1,13 @@
 // Says when a member has been unhealthy for long enough to be replaced. The timer pauses, and keeps
 // the time so far, while the downtime is not the member's own fault. member-records.ts stores it.
 import { parseTime } from '../../api/time.ts';
-import { GONE_WAIT_MS } from './limits.ts';
 import { nodeWaitOf } from './node-wait.ts';
 import { podOutcome } from './outcomes.ts';
 import { isVolumeGoing } from './pod-problems.ts';
 import type { ClusterView, MemberView } from './view.ts';
+
+/** A member without its claim and its Pod cannot recover, unless a tool restores the claim now. */
+const GONE_WAIT_MS = 30_000;
 
 export function isTimerPaused(view: ClusterView, member: MemberView): boolean {
   return isExcused(view, member) || nodeWaitOf(view, member) !== undefined;

@@ -10,10 +10,12 @@ import type { Alarm, ListedMember, MemberAnswer, Observed } from '../../model/ob
 import { type ClusterContext, imageOf, placeOf } from '../../specs/context.ts';
 import { configHash } from '../../specs/pod.ts';
 import { claimOf, identify, isSeedOnOtherData, isVouched } from './identity.ts';
-import { CAUGHT_UP_ENTRIES } from './limits.ts';
 import { isOnLostNode, withoutStaleStatus } from './lost-node.ts';
 import { quorumOf, type VoterCounts } from './quorum.ts';
 import { type SourceMember, sourceAnswers, sourceMembers } from './source.ts';
+
+/** How far a caught-up member may lag behind the leader: etcd's own catch-up margin. */
+const CAUGHT_UP_ENTRIES = 5_000;
 
 export interface MemberView {
   readonly name: string;

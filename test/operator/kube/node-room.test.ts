@@ -3,8 +3,8 @@
 // fuller zone, or a voter that stays down beside a free node.
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
-import { NODES_EXAMINED_MAX, SUSPECT_NODE_AGE_MS } from '../../../operator/kube/limits.ts';
-import { NodeReader } from '../../../operator/kube/node-reader.ts';
+import { SUSPECT_NODE_AGE_MS } from '../../../operator/kube/limits.ts';
+import { NODES_EXAMINED_MAX, NodeReader } from '../../../operator/kube/node-reader.ts';
 
 const { signal } = new AbortController();
 const FULL = '0/5 nodes are available: 1 Insufficient cpu.';

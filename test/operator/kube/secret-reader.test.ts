@@ -3,9 +3,12 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
-import { SECRET_UNUSED_MS, SECRETS_KNOWN_MAX } from '../../../operator/kube/limits.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
-import { SecretReader } from '../../../operator/kube/secret-reader.ts';
+import {
+  SECRET_UNUSED_MS,
+  SECRETS_KNOWN_MAX,
+  SecretReader,
+} from '../../../operator/kube/secret-reader.ts';
 
 afterEach(() => vi.useRealTimers());
 
