@@ -71,10 +71,7 @@ export function keyedList(
   { key, maxItems }: { readonly key: string; readonly maxItems: number },
 ): Schema {
   return {
-    type: 'array',
-    description,
-    items,
-    maxItems,
+    ...list(description, items, maxItems),
     'x-kubernetes-list-type': 'map',
     'x-kubernetes-list-map-keys': [key],
   };

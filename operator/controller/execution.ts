@@ -4,7 +4,7 @@
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { type Action, type EventText, type MemberAction, warning } from '../model/action.ts';
+import { type Action, type EventText, isMemberAction, warning } from '../model/action.ts';
 import type { MemberEndpoint } from '../model/observed.ts';
 import type { Outcomes, Refusal } from '../model/outcome.ts';
 import { withAttempt } from '../reconcile/view/failures.ts';
@@ -107,20 +107,6 @@ function eventOf(action: Action, found: string | undefined): EventText {
   if (found === undefined) return action.event;
   if (!isMemberAction(action)) return warning('ObjectRestored', found);
   return { ...action.event, message: `${action.event.message}: ${found}` };
-}
-
-function isMemberAction(action: Action): action is MemberAction {
-  const kinds: readonly Action['kind'][] = [
-    'memberAdd',
-    'memberPromote',
-    'memberRemove',
-    'memberUpdate',
-    'moveLeader',
-    'disarmAlarm',
-    'changeAuth',
-    'maintain',
-  ];
-  return kinds.includes(action.kind);
 }
 
 /** Fences and dry runs change nothing. The action that they guard has the event. */

@@ -34,6 +34,7 @@ import { loginOf, observeAuth } from './observe-auth.ts';
 import { observeCompaction } from './observe-compaction.ts';
 import { observeJoinObstacle } from './observe-joining.ts';
 import { answeringSource, observeSource, sourceEndpoints } from './observe-source.ts';
+import type { MemberPort } from './ports.ts';
 import { observeRestored } from './restored.ts';
 import type { RollSlots } from './roll-slots.ts';
 import { seedIdOf } from './seed-id.ts';
@@ -84,7 +85,7 @@ export async function runRound(
   ports.member.keepOnly(key, urls);
   const members = await signals.awaitMembers(
     withDeadlines(ports.clock, signals.stopping, (within) =>
-      observeMembers(ports, objects, within),
+      observeMembers(ports.member, objects, within),
     ),
   );
   const restored = await signals.awaitMembers(
@@ -128,11 +129,10 @@ async function reportUnread(
 
 /** Queries all members concurrently, each with its own deadline. */
 async function observeMembers(
-  ports: RoundPorts,
+  member: MemberPort,
   objects: ObservedObjects,
   within: Within,
 ): Promise<Omit<Observed, 'outcomes'>> {
-  const { member } = ports;
   const endpoints = endpointsOf(objects);
   const clusterId = objects.cluster.status?.clusterID;
   const [source, loaded, memberList, ...answers] = await Promise.all([
@@ -143,15 +143,14 @@ async function observeMembers(
     endpoints.length > 0
       ? member.memberList(endpoints, clusterId, within(MEMBER_LIST_DEADLINE_MS)).catch(unknownList)
       : unknownList(new Error('no Pod to ask')),
-    ...endpoints.map((endpoint) =>
-      member
+    ...endpoints.map(async (endpoint) => {
+      const status = await member
         .status(endpoint, within(STATUS_DEADLINE_MS))
-        .catch((cause: unknown) => askFurther(ports, { objects, endpoint, cause }, within)),
-    ),
+        .catch((cause: unknown) => askFurther(member, { objects, endpoint, cause }, within));
+      return [endpoint.name, status] as const;
+    }),
   ]);
-  const statuses = new Map(
-    endpoints.map(({ name }, index) => [name, answers[index] ?? failedStatus('not asked')]),
-  );
+  const statuses = new Map(answers);
   const joined = { ...objects, ...(source && { source }) };
   const all = { clusterId, statuses: new Map([...statuses, ...(source?.statuses ?? [])]) };
   const alarms = await observeAlarms([...endpoints, ...answeringSource(joined)], all, (asked) =>
@@ -197,11 +196,11 @@ interface Silence {
 
 /** A member that runs but does not serve may be replaying its log, or have a bad disk. */
 async function askFurther(
-  { member }: RoundPorts,
+  member: MemberPort,
   { objects, endpoint, cause }: Silence,
   within: Within,
 ): Promise<StatusResult> {
-  const failed = failedStatus(cause);
+  const failed = { kind: 'failed', message: messageOf(cause) } as const;
   const pod = objects.pods.find(({ metadata }) => metadata.name === endpoint.name);
   const { ready = false, phase, container } = pod?.status ?? {};
   if (ready || phase !== 'Running' || container?.waitingReason !== undefined) return failed;
@@ -272,10 +271,6 @@ export function endpointsOf(objects: ObservedObjects): readonly MemberEndpoint[]
 
 function unknownList(cause: unknown): Observed['memberList'] {
   return { kind: 'unknown', message: messageOf(cause) };
-}
-
-function failedStatus(cause: unknown): StatusResult & { readonly kind: 'failed' } {
-  return { kind: 'failed', message: messageOf(cause) };
 }
 
 async function writeStatus(

@@ -13,6 +13,7 @@ import type { Place } from './resource.ts';
 import { ownerUidOf } from './secret-reader.ts';
 
 const API_VERSION = 'cert-manager.io/v1';
+const CERTIFICATES = { apiVersion: API_VERSION, plural: 'certificates' } as const;
 
 export class CertManager {
   readonly #api: KubeApi;
@@ -41,7 +42,7 @@ export class CertManager {
     signal: AbortSignal,
   ): Promise<ObservedRequest> {
     try {
-      return await this.#look({ ...placeOf(namespace), name }, ownerUid, signal);
+      return await this.#look({ ...CERTIFICATES, namespace, name }, ownerUid, signal);
     } catch (error) {
       return { kind: 'unknown', message: messageOf(error) };
     }
@@ -50,7 +51,7 @@ export class CertManager {
   /** Throws isForeign if a Certificate of this name has another owner. */
   async apply(certificate: CertificateRequest, signal: AbortSignal): Promise<void> {
     const { namespace = 'default', name, ownerReferences = [] } = certificate.metadata;
-    const place = { ...placeOf(namespace), name };
+    const place = { ...CERTIFICATES, namespace, name };
     const seen = await this.#look(place, ownerReferences[0]?.uid ?? '', signal);
     if (seen.kind === 'present' && !seen.isOwn) {
       const words = `Certificate ${name} is not this cluster's`;
@@ -85,8 +86,4 @@ function problemOf(conditions: readonly Json[]): string {
   const ready = conditions.find(({ type }) => type === 'Ready');
   if (ready?.['status'] === 'True') return '';
   return textAt(ready ?? {}, 'message') ?? 'cert-manager has not answered yet';
-}
-
-function placeOf(namespace: string): Place {
-  return { apiVersion: API_VERSION, plural: 'certificates', namespace };
 }

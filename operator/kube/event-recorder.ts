@@ -5,7 +5,7 @@
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { formatTime } from '../api/time.ts';
-import type { KubeApi } from './kube-api.ts';
+import type { KubeApi, ObjectRef } from './kube-api.ts';
 import { KubeError, unlessMissing, unlessThere } from './kube-error.ts';
 import type { Log } from './log.ts';
 import { pause, retryWaitMs } from './pause.ts';
@@ -25,12 +25,9 @@ const EVENT_RETRY_MS_MAX = 10_000;
 /** The API server refuses Events with longer messages. */
 const EVENT_MESSAGE_LENGTH_MAX = 1024;
 
-export interface Subject {
+export interface Subject extends ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
 }
 
 export interface EventNote {
@@ -123,7 +120,8 @@ export class EventRecorder {
 
   async #recover(event: Pending, error: unknown): Promise<void> {
     const attempts = event.attempts + 1;
-    if (this.#signal.aborted || attempts >= EVENT_ATTEMPTS_MAX || isFinal(error)) {
+    const isFinal = !(error instanceof KubeError) || error.isFinal;
+    if (this.#signal.aborted || attempts >= EVENT_ATTEMPTS_MAX || isFinal) {
       const fields = { error: messageOf(error), attempts, ...event.subject };
       this.#log('warn', 'failed to write an event', fields);
       return;
@@ -178,8 +176,4 @@ export class EventRecorder {
     };
     await this.#api.create({ ...EVENTS, namespace }, event, this.#signal).catch(unlessThere);
   }
-}
-
-function isFinal(error: unknown): boolean {
-  return !(error instanceof KubeError) || error.isFinal;
 }

@@ -8,20 +8,16 @@
 //
 // No failure stops it, because a silently stopped informer would leave the operator with a frozen
 // view.
+
 import { messageOf } from '../../lib/base/message-of.ts';
-import type { ObjectMeta } from '../api/meta.ts';
 import type { KubeApi, Selection } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { RELIST_AFTER_MS, RETRY_MS_MAX, RETRY_MS_MIN, WATCH_MS_MIN } from './limits.ts';
 import type { Log } from './log.ts';
-import type { ObjectCache } from './object-cache.ts';
+import type { ObjectCache, Stored } from './object-cache.ts';
 import type { Outage } from './outage.ts';
 import { retryWaitMs } from './pause.ts';
 import type { Resource } from './resource.ts';
-
-interface Stored {
-  readonly metadata: ObjectMeta;
-}
 
 export interface InformerOptions<T extends Stored> {
   readonly api: Pick<KubeApi, 'list' | 'watch'>;

@@ -124,8 +124,9 @@ export class LeaderElection {
   }
 
   async #takeOrRenew(signal: AbortSignal): Promise<boolean> {
-    const { identity } = this.#options;
-    const lease = await this.#read(signal);
+    const { api, namespace, name, identity } = this.#options;
+    const found = api.get({ ...LEASES, namespace, name }, signal);
+    const lease = await found.then(decodeLease, unlessMissing);
     if (lease === undefined) {
       await this.#write(undefined, signal);
       return true;
@@ -143,11 +144,6 @@ export class LeaderElection {
     };
     await this.#write(taken, signal);
     return true;
-  }
-
-  async #read(signal: AbortSignal): Promise<Lease | undefined> {
-    const { api, namespace, name } = this.#options;
-    return await api.get({ ...LEASES, namespace, name }, signal).then(decodeLease, unlessMissing);
   }
 
   /** Conditional on the resource version in `lease`. Creates the object if `lease` is undefined. */

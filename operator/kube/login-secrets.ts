@@ -15,6 +15,7 @@ import {
   ageFor,
   ownerUidOf,
   type SecretDecoder,
+  type SecretName,
   SecretReader,
   secretsIn,
   secretText,
@@ -68,7 +69,7 @@ export class LoginSecrets {
 
   /** Reads one Secret, and checks that it is for `user`. */
   async look(
-    place: { readonly namespace: string; readonly name: string },
+    place: SecretName,
     { user, ownerUid }: { readonly user: string; readonly ownerUid: string | undefined },
     signal: AbortSignal,
     ageMs?: number,
@@ -90,11 +91,7 @@ export class LoginSecrets {
   }
 
   /** Caches the password of a Secret that was read elsewhere. */
-  remember(
-    place: { readonly namespace: string; readonly name: string },
-    user: string,
-    raw: unknown,
-  ): void {
+  remember(place: SecretName, user: string, raw: unknown): void {
     this.#reader.remember(place, loginOf(user), raw);
   }
 

@@ -27,7 +27,7 @@ export function isOwn(found: Json, wanted: KubeObject): boolean {
       owner['kind'] === ours.kind &&
       owner['apiVersion'] === API_VERSION &&
       owner['name'] === ours.name;
-    return isEarlier && wrote(found, FIELD_MANAGER);
+    return isEarlier && writersOf(found).includes(FIELD_MANAGER);
   }
   // A backup tool restores objects under its own field manager, and without their owner.
   const isApplied = ANNOTATION_APPLIED_HASH in recordAt(found, 'metadata', 'annotations');
@@ -35,7 +35,7 @@ export function isOwn(found: Json, wanted: KubeObject): boolean {
   // Volumes have no owner reference, but a cluster UID label.
   const clusterUid = textAt(recordAt(found, 'metadata', 'labels'), LABEL_CLUSTER_UID);
   const isOfOther = clusterUid !== undefined && clusterUid !== clusterUidOf(wanted);
-  return !isOfOther && wrote(found, FIELD_MANAGER);
+  return !isOfOther && writersOf(found).includes(FIELD_MANAGER);
 }
 
 /** True if the object has no owner, and has the operator's labels for this cluster. */
@@ -114,10 +114,6 @@ function controllerOf(object: Json): Json | undefined {
 
 function clusterUidOf({ metadata }: KubeObject): string | undefined {
   return metadata.labels?.[LABEL_CLUSTER_UID];
-}
-
-function wrote(object: Json, manager: string): boolean {
-  return writersOf(object).includes(manager);
 }
 
 /** The managers that have set fields of the spec. */

@@ -9,7 +9,7 @@ import type { Kind, KindMap } from './resource.ts';
 /** UIDs of deleted objects to remember: far more than the number of concurrent writes. */
 const GONE_KNOWN_MAX = 1_000;
 
-interface Stored {
+export interface Stored {
   readonly metadata: ObjectMeta;
 }
 

@@ -28,7 +28,7 @@ export type SecretLook<Content> =
   | { readonly kind: 'missing' }
   | { readonly kind: 'unknown'; readonly message: string };
 
-interface SecretName {
+export interface SecretName {
   readonly namespace: string;
   readonly name: string;
 }

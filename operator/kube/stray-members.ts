@@ -1,10 +1,12 @@
 // Releases EtcdMembers left by an earlier cluster of the same name. If that cluster's finalizer was
 // removed manually while no operator ran, the garbage collector deletes its members, but no plan
 // would ever remove their finalizers.
+
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import { MEMBER_FINALIZER } from '../api/names.ts';
+import type { Named } from '../model/action.ts';
 import { makeChange } from './changes.ts';
 import { WRITE_TIMEOUT_MS } from './limits.ts';
 import type { ObjectStore } from './object-store.ts';
@@ -32,10 +34,7 @@ export class StrayMembers {
     }
   }
 
-  async #releaseOne(
-    cluster: EtcdCluster,
-    member: { readonly name: string; readonly uid: string },
-  ): Promise<void> {
+  async #releaseOne(cluster: EtcdCluster, member: Named): Promise<void> {
     const { name, namespace = 'default', uid = '' } = cluster.metadata;
     const log = this.#store.log;
     const fields = { namespace, cluster: name, member: member.name };

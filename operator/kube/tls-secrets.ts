@@ -12,7 +12,7 @@ import { certificatesOf, fingerprintsOf, inspect } from '../certificates/inspect
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { CertificateTemplate, ObservedSecret, PresentSecret } from '../model/secrets.ts';
-import { type Json, recordAt, textAt } from './decode.ts';
+import { recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { ownersOf } from './name-holder.ts';
@@ -20,7 +20,7 @@ import {
   ageFor,
   materialIn,
   ownerUidOf,
-  type SecretLook,
+  type SecretName,
   SecretReader,
   secretsIn,
   secretText,
@@ -85,12 +85,14 @@ export class TlsSecrets {
 
   /** Reads one Secret and checks its owner. Never throws: errors yield `unknown`. */
   async look(
-    place: { readonly namespace: string; readonly name: string },
+    place: SecretName,
     ownerUid: string | undefined,
     signal: AbortSignal,
     ageMs?: number,
   ): Promise<ObservedSecret> {
-    return factsOf(await this.#reader.look(place, decodeSecret, signal, ageMs), ownerUid);
+    const found = await this.#reader.look(place, decodeSecret, signal, ageMs);
+    if (found.kind !== 'present') return found;
+    return { ...found.content.facts, isOwn: found.content.ownerUid === ownerUid };
   }
 
   /** Returns the same object until the Secret changes. `secret` is "namespace/name". */
@@ -140,9 +142,10 @@ export class TlsSecrets {
     };
     const metadata = { ...template.metadata, ...known };
     const body = { metadata, data };
+    const head = { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls' };
     const answer =
       before === undefined
-        ? await this.#api.create(place, secretOf(body), signal)
+        ? await this.#api.create(place, { ...head, ...body }, signal)
         : await this.#api.patch({ ...place, name }, body, signal);
     this.#reader.remember({ namespace, name }, decodeSecret, answer);
   }
@@ -183,12 +186,6 @@ export class TlsSecrets {
   #read(namespace: string, name: string, signal: AbortSignal): Promise<Known | undefined> {
     return this.#reader.read({ namespace, name }, decodeSecret, signal);
   }
-}
-
-function factsOf(found: SecretLook<Known>, ownerUid: string | undefined): ObservedSecret {
-  if (found.kind !== 'present') return found;
-  const { facts, ownerUid: owner } = found.content;
-  return { ...facts, isOwn: owner === ownerUid };
 }
 
 /** Returns the same object for an unchanged Secret, because clients compare it by identity. */
@@ -238,8 +235,4 @@ function joined(wanted: string, others: string): string {
 
 function pairOf({ material }: Known): KeyPair {
   return { certificate: material.cert, key: material.key };
-}
-
-function secretOf(body: object): Json {
-  return { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', ...body };
 }

@@ -121,10 +121,12 @@ export async function runEtcdctlAtLeader(
   args: readonly string[],
 ): Promise<void> {
   await within(workplace, cluster, async (environment) => {
-    const leader = await leaderEndpoint(environment);
-    const there =
-      leader === undefined ? environment : { ...environment, ETCDCTL_ENDPOINTS: leader };
-    return await etcdctl(args, there);
+    const leader = (await endpointStatuses(environment))?.find(isLeader);
+    const endpoint = textAt(leader ?? {}, 'Endpoint');
+    return await etcdctl(args, {
+      ...environment,
+      ...(endpoint && { ETCDCTL_ENDPOINTS: endpoint }),
+    });
   });
 }
 
@@ -171,13 +173,9 @@ function timeoutsIn(args: readonly string[]): Environment {
   };
 }
 
-/** Undefined if no endpoint is the leader. */
-async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
-  const leader = (await endpointStatuses(environment))?.find((answer) => {
-    const id = textAt(recordAt(answer, 'Status', 'header'), 'member_id');
-    return id !== undefined && id === textAt(recordAt(answer, 'Status'), 'leader');
-  });
-  return leader === undefined ? undefined : textAt(leader, 'Endpoint');
+function isLeader(answer: Json): boolean {
+  const id = textAt(recordAt(answer, 'Status', 'header'), 'member_id');
+  return id !== undefined && id === textAt(recordAt(answer, 'Status'), 'leader');
 }
 
 /** Uses the members' own addresses inside a Pod beside them, and port forwarding elsewhere. */

@@ -1,10 +1,10 @@
 // Hibernates a cluster (spec.replicas: 0) and resumes it. All Pods stop, while volumes and
 // membership are kept. The cluster therefore resumes without any membership change, and survives
 // the loss of a volume while it hibernates.
-import { type Action, normal } from '../../model/action.ts';
+
 import { isVolumeGoing } from '../view/pod-problems.ts';
 import { changePhase, type Step, withoutMarks } from '../view/step.ts';
-import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
+import { type ClusterView, isJoining, isLeaving, type MemberView, namesOf } from '../view/view.ts';
 
 export function hibernate(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined) return undefined;
@@ -17,11 +17,12 @@ function startHibernation(view: ClusterView): Step | undefined {
   const awake = view.members.filter(isVotingStill);
   const going = awake.filter(isVolumeGoing);
   if (going.length > 0) {
-    const names = going.map(({ name }) => name).join(', ');
-    const message = `volumes of ${names} are being deleted, and will be lost with their Pods`;
+    const message = `volumes of ${namesOf(going)} are being deleted, and will be lost with their Pods`;
     return { actions: [], reason: 'VolumeTerminating', message, isMoving: false };
   }
-  const actions = awake.map((member) => moveTo(view, member, 'Dormant'));
+  const actions = awake.map((member) =>
+    changePhase(view, withoutMarks(member), { phase: 'Dormant' }),
+  );
   if (actions.length > 0)
     return { actions, reason: 'Hibernating', message: 'stopping all members' };
   const stopping = view.members.filter(
@@ -38,7 +39,7 @@ function startHibernation(view: ClusterView): Step | undefined {
 function resume(view: ClusterView): Step | undefined {
   const actions = view.members
     .filter(({ phase }) => phase === 'Dormant')
-    .map((member) => moveTo(view, member, 'Voter'));
+    .map((member) => changePhase(view, withoutMarks(member), { phase: 'Voter' }));
   if (actions.length === 0) return undefined;
   return { actions, reason: 'Waking', message: `starting ${actions.length} members` };
 }
@@ -55,9 +56,4 @@ function isVotingStill(member: MemberView): boolean {
     object.status?.memberID !== undefined &&
     object.status.leaveReason !== 'JoinFailed';
   return phase !== 'Dormant' && isLeaving(member) && canReturn;
-}
-
-function moveTo(view: ClusterView, member: MemberView, phase: 'Dormant' | 'Voter'): Action {
-  const event = normal('PhaseChanged', `${member.name}: ${member.phase} -> ${phase}`);
-  return changePhase(view, withoutMarks(member), { phase }, event);
 }

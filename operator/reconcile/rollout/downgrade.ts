@@ -2,11 +2,13 @@
 // downgrade is enabled first, which lowers the cluster and storage versions. The usual roll then
 // starts members with the older version (target-version.ts). If spec.version is raised again
 // meanwhile, the downgrade is canceled.
-import { compareVersions, parseVersion } from '../../api/versions.ts';
+
+import { compareVersions } from '../../api/versions.ts';
 import { normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
 import type { Step } from '../view/step.ts';
 import { isSameMinor, targetVersion } from '../view/target-version.ts';
+import { minorOf } from '../view/upgrade-notes.ts';
 import type { ClusterView } from '../view/view.ts';
 import { whyWindowClosed } from '../view/window.ts';
 
@@ -27,8 +29,7 @@ export function prepareDowngrade(view: ClusterView): Step | undefined {
   if (whyWindowClosed(view) !== undefined) return undefined;
   const saving = awaitUpgradeBackup(view);
   if (saving !== undefined) return saving;
-  const version = parseVersion(lowerTo);
-  const target = `${version?.major}.${version?.minor}.0`;
+  const target = `${minorOf(lowerTo)}.0`;
   const event = normal('DowngradeEnabled', `enabled the downgrade to version ${target}`);
   const refusal = warning('DowngradeRefused', `no downgrade to ${target}`);
   return {

@@ -7,7 +7,7 @@ import { awaitSuccessor } from '../checks/pod-dry-run.ts';
 import { deletePod } from '../objects/pods.ts';
 import { hasFullVolume, hasShortDisk, isVolumeGoing } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
-import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
+import { type ClusterView, type MemberView, namesOf, stayingVoters } from '../view/view.ts';
 import { roll } from './roll.ts';
 
 /** A kubelet checks its volumes once a minute. After two checks, it will not resize online. */
@@ -16,8 +16,7 @@ const ONLINE_RESIZE_MS = 150_000;
 export function completeResize(view: ClusterView): Step | undefined {
   const pending = stayingVoters(view).filter((member) => pendingSinceMs(member) !== undefined);
   if (pending.length === 0) return undefined;
-  const names = pending.map(({ name }) => name).join(', ');
-  const message = `waiting for the file systems of ${names} to grow (FileSystemResizePending)`;
+  const message = `waiting for the file systems of ${namesOf(pending)} to grow (FileSystemResizePending)`;
   return (
     roll(view, isDue, 'ResizingVolumes') ?? { actions: [], reason: 'ResizingVolumes', message }
   );

@@ -17,6 +17,7 @@ import { hasFullVolume, hasShortDisk } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { type Usage, usageOf } from '../view/usage.ts';
 import type { ClusterView } from '../view/view.ts';
+import { namesOf } from '../view/view.ts';
 import { isGrowing } from './auto-grow.ts';
 import { defragmentNext, type SpaceStatus, spaceOf, withoutCompaction } from './space.ts';
 
@@ -82,10 +83,9 @@ function isReclaimable(usage: Usage): boolean {
 function report(view: ClusterView, space: SpaceStatus): Step {
   const short = view.members.filter((member) => hasShortDisk(member) || hasFullVolume(member));
   const isAtQuota = view.members.flatMap((member) => usageOf(view, member) ?? []).some(isFull);
-  const names = short.map(({ name }) => name).join(', ');
   const event =
     short.length > 0 && !isAtQuota
-      ? warning('VolumeFull', `nearly full volumes (NOSPACE): ${names}; largest prefixes`)
+      ? warning('VolumeFull', `nearly full volumes (NOSPACE): ${namesOf(short)}; largest prefixes`)
       : warning('DatabaseFull', 'the database is full (NOSPACE), largest prefixes');
   return {
     ...step('finding the largest prefixes', [

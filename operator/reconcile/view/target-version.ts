@@ -105,12 +105,8 @@ export function isSameMinor(a: string | undefined, b: string): boolean {
   return left !== undefined && left.major === right?.major && left.minor === right.minor;
 }
 
-export function lowestVersion({ statuses }: Observed): string | undefined {
-  let lowest: string | undefined;
-  for (const status of statuses.values()) {
-    if (status.kind === 'failed') continue;
-    if (lowest === undefined || compareVersions(status.version, lowest) < 0)
-      lowest = status.version;
-  }
-  return lowest;
+export function lowestVersion(observed: Observed): string | undefined {
+  return answersOf(observed)
+    .map(({ version }) => version)
+    .sort(compareVersions)[0];
 }
