@@ -6,6 +6,7 @@
 export const TERMINATION_GRACE_SECONDS = 30;
 
 const DAY_MS = 86_400_000;
+
 /** cert-manager's default, which bounds the use of a stolen certificate. Renewed at two thirds. */
 export const CERTIFICATE_LIFETIME_MS: number = 90 * DAY_MS;
 /** cert-manager retains only the CertificateRequest that is in use. */
