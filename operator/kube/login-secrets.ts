@@ -10,17 +10,22 @@ import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
 import { recordAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { PASSWORD_BYTES, PASSWORD_BYTES_MAX } from './limits.ts';
 import { type Owners, ownersOf } from './name-holder.ts';
 import {
   ageFor,
   ownerUidOf,
   type SecretDecoder,
+  type SecretName,
   SecretReader,
   secretsIn,
   secretText,
   secretValue,
 } from './secret-reader.ts';
+
+/** Random bytes of a generated password: the size of an AES-256 key. */
+const PASSWORD_BYTES = 32;
+/** bcrypt's limit. */
+const PASSWORD_BYTES_MAX = 72;
 
 export interface Login {
   readonly user: string;
@@ -64,7 +69,7 @@ export class LoginSecrets {
 
   /** Reads one Secret, and checks that it is for `user`. */
   async look(
-    place: { readonly namespace: string; readonly name: string },
+    place: SecretName,
     { user, ownerUid }: { readonly user: string; readonly ownerUid: string | undefined },
     signal: AbortSignal,
     ageMs?: number,
@@ -86,11 +91,7 @@ export class LoginSecrets {
   }
 
   /** Caches the password of a Secret that was read elsewhere. */
-  remember(
-    place: { readonly namespace: string; readonly name: string },
-    user: string,
-    raw: unknown,
-  ): void {
+  remember(place: SecretName, user: string, raw: unknown): void {
     this.#reader.remember(place, loginOf(user), raw);
   }
 

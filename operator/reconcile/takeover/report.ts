@@ -6,11 +6,14 @@ import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
 import { isTakingOver, type SourceRecord, type Takeover, takeoverOf } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
-import { EVICTION_SHOWN_MS } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
+import { namesOf } from '../view/view.ts';
 import { nextTakeover } from './phases.ts';
-import { namesOfAll, pluginCommand } from './steps.ts';
+import { pluginCommand } from './steps.ts';
+
+/** An eviction is repaired within minutes, but its cause remains, so it stays in the condition. */
+const EVICTION_SHOWN_MS = 3_600_000;
 
 export function takeoverIn(
   view: ClusterView,
@@ -39,7 +42,7 @@ const EVICTED =
   "something else removed new members, as Bitnami's pre-upgrade job does at every helm upgrade. They are added again; suspend upgrades and GitOps syncs of the source until the takeover is done";
 
 function returnedText(records: readonly SourceRecord[]): string {
-  return `${namesOfAll(records)} came back after the removal, as Bitnami's Pods do. The source's members are now removed only after you have stopped them, one at a time`;
+  return `${namesOf(records)} came back after the removal, as Bitnami's Pods do. The source's members are now removed only after you have stopped them, one at a time`;
 }
 
 /** For the condition Degraded. */
