@@ -91,6 +91,10 @@ async function perform(
 ): Promise<string | undefined> {
   if (action.kind === 'recordEvent') return undefined;
   const signal = AbortSignal.any([signals.ending, ports.clock.deadline(deadlineOf(action))]);
+  // If the request was withdrawn meanwhile, the operator would shut itself out. The finalizer is
+  // there already, so this write only fails if the cached cluster is outdated.
+  if (action.kind === 'changeAuth' && action.change.call === 'enable')
+    await ports.kube.perform(cluster, { kind: 'addFinalizer', event: action.event }, signal);
   if (isMemberAction(action)) {
     return await signals.awaitMembers(ports.member.perform(endpoints, action, signal));
   }

@@ -51,7 +51,11 @@ export function execute(
     if (index === interference.diesAfter) return died(world, trace);
     const { chain, kind, event } = action;
     if (chain !== undefined && ended.has(chain)) continue;
-    const problem = attempt(world, action, interference.failureChance);
+    // As in controller/execution.ts.
+    const isOutdated =
+      action.change?.call === 'enable' &&
+      world.api.cluster?.metadata.resourceVersion !== seen.metadata.resourceVersion;
+    const problem = isOutdated ? 'conflict' : attempt(world, action, interference.failureChance);
     trace.push(`${kind}: ${event.message}${problem === undefined ? '' : ` (${problem})`}`);
     const refusal = problem === undefined ? undefined : refusalOf(problem);
     world.outcomes = withAttempt(world.outcomes, action, {
