@@ -184,7 +184,11 @@ async function checkDenial(space: Workspace): Promise<void> {
   const etcdctl = ['exec', leader, '--', 'etcdctl', `--user=coredns:${files.password}`];
   await rejects(space.kubectl(...etcdctl, 'get', '--prefix', '/skydns'), /permission denied/);
   const show = block(PAGE, 'usage.denied').text;
-  const denied = await until('the status has the range', () => space.shell(show), STEP_MS);
+  const denied = await until(
+    'it is reported',
+    async () => (await space.shell(show)) || undefined,
+    STEP_MS,
+  );
   strictEqual(denied.trim(), 'read "/skydns" to "/skydnt"');
 }
 
