@@ -25,7 +25,7 @@ storage: {}
 options: {}
 # -- Requests and limits of members.
 resources: {}
-# -- Used while resources is empty, unless the cluster already runs without any. Pods without requests are evicted first.
+# -- Used for a new cluster while resources is empty. Pods without requests are evicted first.
 defaultResources:
   requests: { cpu: 100m, memory: 256Mi }
 # -- Pods of members: labels, annotations, affinity, tolerations, nodeSelector, topologySpreadConstraints,

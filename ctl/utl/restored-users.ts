@@ -2,7 +2,7 @@
 
 import { uint64Bytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { raisedRevision } from '../../lib/base/revision-raise.ts';
-import { encodeUser } from '../../server/auth/auth-record.ts';
+import { decodeUser, encodeUser } from '../../server/auth/auth-record.ts';
 import { BCRYPT_COST_DEFAULT } from '../../server/config/limits.ts';
 import { loadBcrypt } from '../../server/identity/bcrypt.ts';
 import type { BboltReader, Pair } from '../../server/storage/bbolt/bbolt-reader.ts';
@@ -25,28 +25,32 @@ export interface Admin {
 }
 
 /**
- * The users of the database; with `admin` in the role root, if authentication is on in it. The
- * operator needs that: the backup has the passwords of another cluster, or of an earlier time, and
- * may have none for root at all.
+ * The users of a database that is to start with authentication on, and with `admin` in the role
+ * root. The operator needs that: the backup has the passwords of another cluster, or of an earlier
+ * time, and may have none for root at all.
  */
 export async function* usersWith(
   reader: BboltReader,
   admin: Admin,
 ): AsyncGenerator<readonly Pair[]> {
-  if (metaValue(reader.pairs(AUTH_BUCKET), ENABLED_KEY)?.[0] !== 1) {
-    yield [...reader.pairs(USERS_BUCKET)];
-    return;
-  }
   const bcrypt = await loadBcrypt();
   const hash = await bcrypt.hash(admin.password, await bcrypt.genSalt(BCRYPT_COST_DEFAULT, 'a'));
-  yield changedPairs(reader, USERS_BUCKET, [adminRecord(admin.user, hash)]);
+  const root = metaValue(reader.pairs(USERS_BUCKET), utf8Bytes('root'));
+  const hasRoot = root !== undefined && decodeUser(root).roles.includes('root');
+  const added = [...(hasRoot ? [] : [lockedRoot()]), adminRecord(admin.user, hash)];
+  yield changedPairs(reader, USERS_BUCKET, added);
 }
 
-/** The bucket "auth" with a revision from the clock, which outdates every JWT. See ADR 29. */
-export function withRaisedAuthRevision(reader: BboltReader, wallMs: number): Pair[] {
+/** The bucket "auth". A revision from the clock outdates every JWT; see ADR 29. */
+export function restoredAuth(
+  reader: BboltReader,
+  { wallMs, enables }: { readonly wallMs: number | undefined; readonly enables: boolean },
+): Pair[] {
   const revision = indexOf(metaValue(reader.pairs(AUTH_BUCKET), REVISION_KEY));
-  const raised = uint64Bytes(BigInt(raisedRevision(revision, wallMs)));
-  return changedPairs(reader, AUTH_BUCKET, [[REVISION_KEY, raised]]);
+  const changes: Pair[] = enables ? [[ENABLED_KEY, Uint8Array.of(1)]] : [];
+  if (wallMs !== undefined)
+    changes.push([REVISION_KEY, uint64Bytes(BigInt(raisedRevision(revision, wallMs)))]);
+  return changedPairs(reader, AUTH_BUCKET, changes);
 }
 
 /** A missing record does not show it. At the revision 1, no user has ever existed. */

@@ -27,9 +27,9 @@ import type { RestorePlan } from './restore-plan.ts';
 import {
   type Admin,
   AUTH_BUCKET,
+  restoredAuth,
   USERS_BUCKET,
   usersWith,
-  withRaisedAuthRevision,
 } from './restored-users.ts';
 import {
   bumpedRevision,
@@ -179,11 +179,12 @@ interface Rewrite {
 /** The snapshot's buckets, with the membership and some "meta" values replaced. */
 function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource> {
   const names = reader.bucketNames();
-  for (const needed of [KEY_BUCKET, MEMBERS_BUCKET, REMOVED_BUCKET, META_BUCKET]) {
+  const { bump, admin } = rewrite;
+  const ofAdmin = admin === undefined ? [] : [AUTH_BUCKET, USERS_BUCKET];
+  for (const needed of [KEY_BUCKET, MEMBERS_BUCKET, REMOVED_BUCKET, META_BUCKET, ...ofAdmin]) {
     if (!names.some((name) => equalBytes(name, needed))) names.push(needed);
   }
   names.sort((a, b) => Buffer.compare(a, b));
-  const { bump, admin } = rewrite;
   for (const name of names) {
     if (equalBytes(name, MEMBERS_BUCKET)) {
       yield { name, batches: [membersPairs(rewrite.plan)] };
@@ -193,8 +194,9 @@ function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource
       yield { name, batches: metaBatches(reader, rewrite) };
     } else if (equalBytes(name, USERS_BUCKET) && admin !== undefined) {
       yield { name, batches: usersWith(reader, admin) };
-    } else if (equalBytes(name, AUTH_BUCKET) && typeof bump === 'object') {
-      yield { name, batches: [withRaisedAuthRevision(reader, bump.wallMs)] };
+    } else if (equalBytes(name, AUTH_BUCKET)) {
+      const wallMs = typeof bump === 'object' ? bump.wallMs : undefined;
+      yield { name, batches: [restoredAuth(reader, { wallMs, enables: admin !== undefined })] };
     } else if (equalBytes(name, KEY_BUCKET) && bump !== 0) {
       yield { name, batches: bumpedBatches(reader, rewrite) };
     } else {

@@ -10,7 +10,7 @@ import { CONDITION_TYPES } from './reasons.ts';
 import { RESTORE_STATUS_FIELDS } from './restore-status-schema.ts';
 import { flag, keyedList, list, record, type Schema, text, whole } from './schema.ts';
 import { TAKEOVER_STATUS_SCHEMA } from './takeover-schema.ts';
-import { ROTATION_PHASES, SURFACES } from './tls.ts';
+import { OPT_OUTS, ROTATION_PHASES, SURFACES } from './tls.ts';
 
 /**
  * Fencing: the other members are removed, and all Pods are deleted. Forcing: the survivor starts as
@@ -97,6 +97,11 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { key: 'secret', maxItems: 16 },
   ),
   authEnabled: flag('Whether the operator is enabling authentication, or has enabled it.'),
+  optedOut: list(
+    'What enabled: false has turned off. It is turned on again when that field is removed.',
+    text('A port, or authentication.', { enum: [...OPT_OUTS] }),
+    3,
+  ),
   caRotation: record(
     'CA rotation in progress.',
     {

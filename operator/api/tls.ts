@@ -8,6 +8,9 @@ import { isOurRepository } from './versions.ts';
 export const SURFACES = ['client', 'peer'] as const;
 export type Surface = (typeof SURFACES)[number];
 
+/** The parts of a spec that `enabled: false` opens. */
+export const OPT_OUTS = ['client', 'peer', 'auth'] as const;
+
 type TlsSpec = NonNullable<EtcdClusterSpec['tls']>;
 
 /** The steps of a CA rotation; see reconcile/tls/ca-rotation.ts. */

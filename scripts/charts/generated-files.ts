@@ -185,7 +185,10 @@ function clusterValuesSchema(): JsonSchema {
       annotations: { ...strings, description: 'Annotations of the EtcdCluster.' },
       keep: { type: 'boolean', description: 'Leave the EtcdCluster on uninstall.' },
       ...Object.fromEntries(fields.map(([name, schema]) => [name, valueSchema(name, schema)])),
-      defaultResources: { type: 'object', description: 'Used while resources is empty.' },
+      defaultResources: {
+        type: 'object',
+        description: 'Used for a new cluster while resources is empty.',
+      },
       // `helm upgrade --reuse-values` brings the empty default of release 0.8.0 along.
       monitoring: { type: 'object', description: 'Use metrics.', additionalProperties: false },
       metrics: metricsSchema(strings),

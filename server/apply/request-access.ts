@@ -12,6 +12,7 @@ import type {
 } from '../../lib/proto/gen/rpc.ts';
 import { Access } from '../auth/access.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
+import type { KeyRanges } from '../auth/key-ranges.ts';
 import type { AccessRules, Identity } from '../auth/types.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { Steps } from './apply-job.ts';
@@ -23,6 +24,8 @@ import { OPS_SLICE } from './limits.ts';
 export interface ReadRules extends AccessRules {
   checkTxn(identity: Identity | undefined, request: TxnRequest): void;
   checkLease(identity: Identity | undefined, id: bigint, right: 'read' | 'write'): Steps<boolean>;
+  /** Undefined if the user may use all keys. */
+  rangesOf(identity: Identity | undefined, right: 'read' | 'write'): KeyRanges | undefined;
 }
 
 /** The range end for a single key. */
@@ -89,6 +92,10 @@ export class RequestAccess extends Access implements ReadRules {
     const outside = yield* this.#lessor.countOutside(id, this.rightsOf(identity)[right]);
     if (outside !== undefined && outside > 0) throw new EtcdError('permissionDenied');
     return outside !== undefined;
+  }
+
+  rangesOf(identity: Identity | undefined, right: 'read' | 'write'): KeyRanges | undefined {
+    return this.isAdmin(identity) ? undefined : this.rightsOf(identity)[right];
   }
 
   /** How many keys of leases the check of a command has to visit. */

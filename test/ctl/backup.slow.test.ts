@@ -216,41 +216,49 @@ it('a snapshot is taken from the follower that is furthest on', () => {
   expect(chosen(answer(2n, { leaderId: 0n }))).toBeUndefined();
 });
 
-it('a restore adds an administrator to data that requires authentication', async () => {
-  const locked = await ServerProcess.start(['--bcrypt-cost=4']);
-  const copy = await ServerProcess.prepare([`--data-dir=${folder}/admin/data`]);
-  const clients: EtcdClient[] = [];
-  const connect = ({ endpoint }: ServerProcess, user: string, password: string) => {
-    clients.push(
-      new EtcdClient({ endpoints: [endpoint], credentials: { user, password }, ...PATIENT }),
-    );
-    return clients.at(-1) as EtcdClient;
-  };
-  try {
-    const { auth, kv } = connect(locked, 'root', 'old');
-    await kv.put('a', '1');
-    for (const user of ['root', 'operator']) await auth.userAdd(user, 'old');
-    await auth.userGrantRole('root', 'root');
-    await auth.enable();
-    const bucket = `--bucket=${pathToFileURL(join(folder, 'admin-bucket'))}`;
-    await report(['save', 'a.db', bucket, `--endpoints=${locked.endpoint}`, '--user=root:old']);
-    mkdirSync(join(folder, 'admin'));
-    const peer = `--peer-url=http://127.0.0.1:${copy.peerPort}`;
-    await report(['restore', 'a.db', bucket, `--directory=${folder}/admin`, peer], {
-      ETCD_TS_ADMIN_USER: 'operator',
-      ETCD_TS_ADMIN_PASSWORD: 'new',
-    });
-    await copy.restart();
-    expect((await connect(copy, 'operator', 'new').auth.userList()).users).toEqual([
-      'operator',
-      'root',
-    ]);
-    expect((await connect(copy, 'root', 'old').kv.get('a')).count).toBe(1);
-    await expect(connect(copy, 'operator', 'old').kv.get('a')).rejects.toThrow(
-      'authentication failed',
-    );
-  } finally {
-    for (const client of clients) client.close();
-    await Promise.all([locked.remove(), copy.remove()]);
-  }
-});
+it.each(['on', 'off', 'unknown'])(
+  'a restore closes data, with an administrator, in which authentication is %s',
+  async (state) => {
+    const directory = join(folder, `admin-${state}`);
+    const locked = await ServerProcess.start(['--bcrypt-cost=4']);
+    const copy = await ServerProcess.prepare([`--data-dir=${directory}/data`]);
+    const clients: EtcdClient[] = [];
+    const connect = ({ endpoint }: ServerProcess, user: string, password: string) => {
+      clients.push(
+        new EtcdClient({ endpoints: [endpoint], credentials: { user, password }, ...PATIENT }),
+      );
+      return clients.at(-1) as EtcdClient;
+    };
+    try {
+      const { auth, kv } = connect(locked, 'root', 'old');
+      await kv.put('a', '1');
+      if (state !== 'unknown') {
+        for (const user of ['root', 'operator']) await auth.userAdd(user, 'old');
+        await auth.userGrantRole('root', 'root');
+      }
+      if (state === 'on') await auth.enable();
+      const bucket = `--bucket=${pathToFileURL(`${directory}-bucket`)}`;
+      await report(['save', 'a.db', bucket, `--endpoints=${locked.endpoint}`, '--user=root:old']);
+      mkdirSync(directory);
+      const peer = `--peer-url=http://127.0.0.1:${copy.peerPort}`;
+      await report(['restore', 'a.db', bucket, `--directory=${directory}`, peer], {
+        ETCD_TS_ADMIN_USER: 'operator',
+        ETCD_TS_ADMIN_PASSWORD: 'new',
+      });
+      await copy.restart();
+      expect((await connect(copy, 'operator', 'new').auth.userList()).users).toEqual([
+        'operator',
+        'root',
+      ]);
+      const asRoot = connect(copy, 'root', 'old').kv.get('a');
+      if (state === 'unknown') await expect(asRoot).rejects.toThrow('authentication failed');
+      else expect((await asRoot).count).toBe(1);
+      await expect(connect(copy, 'operator', 'old').kv.get('a')).rejects.toThrow(
+        'authentication failed',
+      );
+    } finally {
+      for (const client of clients) client.close();
+      await Promise.all([locked.remove(), copy.remove()]);
+    }
+  },
+);

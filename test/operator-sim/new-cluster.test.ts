@@ -76,6 +76,27 @@ it("an edit that would take root's only login away is not applied", () => {
   expect(openPods(world, 'client')).toHaveLength(1);
 });
 
+const OPEN = { tls: { client: { enabled: false } }, auth: { enabled: false } };
+
+it.each([1, 5, 15, 30, 100])('a rollback closes what an edit has opened %i rounds ago', (count) => {
+  const world = settled({});
+  world.api.editSpec((spec) => ({ ...spec, ...OPEN }));
+  for (let done = 0; done < count; done++) round(world);
+  if (count === 100)
+    expect([openPods(world, 'client').length, world.users.isEnabled]).toEqual([3, false]);
+  world.api.editSpec(() => ({ replicas: 3 }));
+  settle(world, []);
+  expect([openPods(world, 'client'), world.users.isEnabled]).toEqual([[], true]);
+  expect(world.api.cluster.status.optedOut).toBeUndefined();
+});
+
+it('a cluster that has always been open stays so without its opt-outs', () => {
+  const world = settled(OPEN);
+  world.api.editSpec(() => ({ replicas: 3 }));
+  settle(world, []);
+  expect([openPods(world, 'client').length, world.users.isEnabled]).toEqual([3, false]);
+});
+
 it('a restored cluster has neither', () => {
   const spec = { bootstrap: { restore: { backupName: 'last' } } };
   expect(settingsOf(settled(spec, new RestoringWorld(new Prng(1))))).toEqual(NONE);

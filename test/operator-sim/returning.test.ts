@@ -172,17 +172,23 @@ it.each([
   expectNewAuthorities(world, before);
 });
 
-it('a backup without users gets authentication, if the kept CA has signed for any', () => {
-  const world = appliedBesideVolumes();
-  const { secrets } = world.api;
-  secrets.set('main-client-ca', { ...secrets.get('main-client-ca'), usernames: ['leaver~2'] });
-  markClaims(world, RELEASED);
-  // The model has one etcd cluster at a time.
-  world.etcd.acknowledged = 0;
-  world.etcd.list.length = 0;
-  settle(world, []);
-  expect(world.users.isEnabled).toBe(true);
-});
+it.each(['true', 'false'])(
+  'a backup without users is closed before it starts, if the volumes of its CA had them: %s',
+  (hadUsers) => {
+    const world = appliedBesideVolumes();
+    markClaims(world, { ...RELEASED, annotations: { [ANNOTATION_AUTH_ENABLED]: hadUsers } });
+    // The model has one etcd cluster at a time.
+    world.etcd.acknowledged = 0;
+    world.etcd.list.length = 0;
+    while (world.api.pods.size === 0) rounds(world, 1);
+    const [{ spec }] = world.api.pods.values();
+    expect(String(JSON.stringify(spec.initContainers).includes('ETCD_TS_ADMIN_USER'))).toBe(
+      hadUsers,
+    );
+    settle(world, []);
+    expect(String(world.users.isEnabled)).toBe(hadUsers);
+  },
+);
 
 it('a restore that is given up for an empty start loses the CAs that it had adopted', () => {
   const world = appliedBesideVolumes();

@@ -46,8 +46,8 @@ spec:
   options:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- /* A cluster that runs without resources is not restarted for the default. */}}
-  {{- with .Values.resources | default (and (or (not $live) $live.spec.resources) .Values.defaultResources) }}
+  {{- /* An existing cluster does not get the default. */}}
+  {{- with .Values.resources | default (and (or (not $live) (deepEqual $live.spec.resources .Values.defaultResources)) .Values.defaultResources) }}
   resources:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -605,6 +605,8 @@ export interface EtcdClusterStatus {
   }[];
   /** Whether the operator is enabling authentication, or has enabled it. */
   readonly authEnabled?: boolean;
+  /** What enabled: false has turned off. It is turned on again when that field is removed. */
+  readonly optedOut?: readonly ('client' | 'peer' | 'auth')[];
   /** CA rotation in progress. */
   readonly caRotation?: {
     /** Step. */

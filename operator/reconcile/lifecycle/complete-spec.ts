@@ -11,16 +11,17 @@ import { lastValidSpec, withValidSpec } from '../../api/valid-spec.ts';
 import type { ObservedObjects } from '../../model/observed.ts';
 import { continuedVolumes } from './kept-volumes.ts';
 import { withCompaction, withNewDefaults } from './new-cluster.ts';
+import { withOptOuts } from './opt-outs.ts';
 import { runningScheme } from './running-schemes.ts';
 
 type Tls = NonNullable<EtcdClusterSpec['tls']>;
 
 /** Comes before all other observations, which depend on the spec's Secrets and users. */
 export function withCompleteSpec<Seen extends ObservedObjects>(stored: Seen): Seen {
-  const { cluster, invalidSpec } = stored;
-  if (invalidSpec?.fallback === 'none') return stored;
+  if (stored.invalidSpec?.fallback === 'none') return stored;
+  const cluster = withOptOuts(stored.cluster);
   const sections = SURFACES.flatMap((port) => {
-    const section = sectionOf(stored, port);
+    const section = sectionOf({ ...stored, cluster }, port);
     return section === undefined ? [] : [[port, section] as const];
   });
   const isPlain = !sections.some(([port]) => port === 'client');

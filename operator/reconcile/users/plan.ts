@@ -24,6 +24,7 @@ import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/users.ts';
+import { CERTIFICATE_LIFETIME_MS } from '../../specs/limits.ts';
 import { CONDITION_AGE_MS_MAX, DELETED_TOGETHER_MS } from '../view/limits.ts';
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { hasPassword, keepSecret, problemWithSecret, type Verdict } from './credentials.ts';
@@ -232,8 +233,10 @@ function leave({ user, cluster, all }: KnownUser, nowMs: number): UserStep {
       return { acts: [actOf({ call: 'userDelete', user: username })], status };
     const calls = [...callsToRemove(username), ...releaseQuotas({ user, all })];
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
+    const endMs = Math.max(parseTime(status.expires) ?? 0, nowMs + CERTIFICATE_LIFETIME_MS);
     // Release 0.8.0 recorded no names.
-    const change = { entries: entriesOf(user, cluster), retired: username };
+    const entries = status.expires === undefined ? [] : entriesOf(user, cluster);
+    const change = { entries, retired: { name: username, nowMs, endMs } };
     const name = usernamesSecretOf(cluster);
     const event = normal('UserChanged', `user ${username}: any certificate with this name is void`);
     acts.push(...calls.map(actOf), { kind: 'recordUsernames', name, ...change, event });

@@ -80,10 +80,9 @@ export class LeaseRights {
   }
 
   #checkKeys(identity: Identity | undefined, keys: readonly Uint8Array[], right: LeaseRight): void {
-    const { rules } = this.#deps;
-    for (const key of keys) {
-      if (right === 'read') rules.checkRead(identity, key, EMPTY_BYTES);
-      else rules.checkWrite(identity, key, EMPTY_BYTES);
-    }
+    // Not through checkRead, which would report another user's key to this one as denied.
+    const ranges = this.#deps.rules.rangesOf(identity, right);
+    if (keys.some((key) => ranges?.covers(key, EMPTY_BYTES) === false))
+      throw new EtcdError('permissionDenied');
   }
 }

@@ -97,7 +97,11 @@ it('a user with other permissions does not get the name that one has left with i
 
 it('a user of release 0.8.0 that is deleted before it is recorded loses its name', async () => {
   const { bench, cluster, create, remove } = await start({ auto: true });
-  await remove({ ...bench.userOf({}), status: { username: 'ada' } }, 5000, cluster);
+  await remove(
+    { ...bench.userOf({}), status: { username: 'ada', expires: formatTime(Date.now()) } },
+    5000,
+    cluster,
+  );
   expect((await create()).status.username).toBe('ada~2');
 });
 

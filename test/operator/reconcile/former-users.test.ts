@@ -68,7 +68,7 @@ it.each([
   ['keeps the name of one that returns with other permissions', 'ada*1f', ['ada'], FIRST],
   ['keeps one with a suffix that was applied again', SECOND, ['ada~2'], undefined],
   ['removes its predecessor from an older backup', SECOND, ['ada'], 'ada'],
-  ['removes a deleted one although a new one has its name', 'ada~2', ['ada'], 'ada'],
+  ['removes a deleted one although a new one has its name', 'ada~2#9', ['ada'], 'ada'],
   ['learns a suffix from a backup', 'bob~2', ['ada~3'], `bob~2 ${THIRD}`],
 ])('%s', (_name, record, names, expected) => {
   expect(withRecord(record, names)).toBe(expected);
@@ -110,4 +110,14 @@ it.each([
   const { acts, status } = planUser({ cluster, user, all: [user], secret, account }, 0);
   expect(acts.map(({ change }) => change?.call)).toEqual(calls);
   expect(status.conditions[0].reason).toBe(reason);
+});
+
+it.each([
+  [999, ['old~2#9', 'young~2#11', 'ada~2#100']],
+  [1000, ['young~2#11', 'ada~2#100']],
+])('a record of more than %i entries keeps %j', (count, kept) => {
+  const others = Array.from({ length: count - 2 }, (_, index) => `user-${index}*1f`);
+  const retired = { name: 'ada', nowMs: 10 * 86_400_000, endMs: 100 * 86_400_000 };
+  const record = [...others, 'old~2#9', 'young~2#11', FIRST];
+  expect(changeUsernames(record, { entries: [], retired })).toEqual([...others, ...kept]);
 });

@@ -8059,6 +8059,20 @@ spec:
                 authEnabled:
                   type: boolean
                   description: Whether the operator is enabling authentication, or has enabled it.
+                optedOut:
+                  type: array
+                  description: >-
+                    What enabled: false has turned off. It is turned on again when that field is
+                    removed.
+                  items:
+                    type: string
+                    description: A port, or authentication.
+                    enum:
+                      - client
+                      - peer
+                      - auth
+                  maxItems: 3
+                  x-kubernetes-list-type: atomic
                 caRotation:
                   type: object
                   description: CA rotation in progress.
