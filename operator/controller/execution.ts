@@ -4,18 +4,17 @@
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { type Action, type EventText, type MemberAction, warning } from '../model/action.ts';
+import { type Action, type EventText, isMemberAction, warning } from '../model/action.ts';
 import type { MemberEndpoint } from '../model/observed.ts';
 import type { Outcomes, Refusal } from '../model/outcome.ts';
 import { withAttempt } from '../reconcile/view/failures.ts';
 import { objectOf, withOutcome } from '../reconcile/view/outcomes.ts';
-import {
-  KUBE_ACTION_DEADLINE_MS,
-  MEMBERSHIP_CHANGE_DEADLINE_MS,
-  VERIFY_DEADLINE_MS,
-} from './limits.ts';
+import { KUBE_ACTION_DEADLINE_MS, MEMBERSHIP_CHANGE_DEADLINE_MS } from './limits.ts';
 import type { ControllerClock, KubePort, MemberPort } from './ports.ts';
 import { refusalOf } from './refusal.ts';
+
+/** Go etcd reads its whole database for a hash: 8 GiB at 50 MiB a second. */
+const VERIFY_DEADLINE_MS = 180_000;
 
 export interface RoundPorts {
   readonly kube: KubePort;
@@ -92,6 +91,10 @@ async function perform(
 ): Promise<string | undefined> {
   if (action.kind === 'recordEvent') return undefined;
   const signal = AbortSignal.any([signals.ending, ports.clock.deadline(deadlineOf(action))]);
+  // If the request was withdrawn meanwhile, the operator would shut itself out. The finalizer is
+  // there already, so this write only fails if the cached cluster is outdated.
+  if (action.kind === 'changeAuth' && action.change.call === 'enable')
+    await ports.kube.perform(cluster, { kind: 'addFinalizer', event: action.event }, signal);
   if (isMemberAction(action)) {
     return await signals.awaitMembers(ports.member.perform(endpoints, action, signal));
   }
@@ -108,20 +111,6 @@ function eventOf(action: Action, found: string | undefined): EventText {
   if (found === undefined) return action.event;
   if (!isMemberAction(action)) return warning('ObjectRestored', found);
   return { ...action.event, message: `${action.event.message}: ${found}` };
-}
-
-function isMemberAction(action: Action): action is MemberAction {
-  const kinds: readonly Action['kind'][] = [
-    'memberAdd',
-    'memberPromote',
-    'memberRemove',
-    'memberUpdate',
-    'moveLeader',
-    'disarmAlarm',
-    'changeAuth',
-    'maintain',
-  ];
-  return kinds.includes(action.kind);
 }
 
 /** Fences and dry runs change nothing. The action that they guard has the event. */

@@ -4,8 +4,13 @@
 //
 //    add -> waiting (soonest time wins) -> due -> running -> done -> (waiting again, if added meanwhile)
 import { backoffMs } from '../../lib/base/backoff.ts';
-import { BACKOFF_DOUBLINGS_MAX, BACKOFF_MS_MAX, BACKOFF_MS_MIN } from './limits.ts';
 import type { ControllerClock } from './ports.ts';
+
+/** controller-runtime's exponential backoff. */
+const BACKOFF_MS_MIN = 5;
+const BACKOFF_MS_MAX = 1_000_000;
+/** Doublings after which the backoff has reached its maximum. */
+const BACKOFF_DOUBLINGS_MAX = 18;
 
 interface Waiting {
   readonly dueMs: number;
@@ -25,26 +30,20 @@ export class WorkQueue {
   readonly #clock: ControllerClock;
   readonly #onDue: () => void;
   readonly #listener: QueueListener | undefined;
-  readonly #waiting: Map<string, Waiting>;
+  readonly #waiting: Map<string, Waiting> = new Map();
   /** Due keys in order, with the time when each became due. */
-  readonly #due: Map<string, number>;
+  readonly #due: Map<string, number> = new Map();
   /** Keys being processed, with their start times. */
-  readonly #working: Map<string, number>;
-  readonly #askedAgain: Set<string>;
-  readonly #failures: Map<string, number>;
-  #isClosed: boolean;
+  readonly #working: Map<string, number> = new Map();
+  readonly #askedAgain: Set<string> = new Set();
+  readonly #failures: Map<string, number> = new Map();
+  #isClosed: boolean = false;
 
   /** `onDue` is called whenever something can be taken. */
   constructor(clock: ControllerClock, onDue: () => void, listener?: QueueListener) {
     this.#clock = clock;
     this.#onDue = onDue;
     this.#listener = listener;
-    this.#waiting = new Map();
-    this.#due = new Map();
-    this.#working = new Map();
-    this.#askedAgain = new Set();
-    this.#failures = new Map();
-    this.#isClosed = false;
   }
 
   /** Keys that could be taken. */

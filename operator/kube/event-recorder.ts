@@ -2,26 +2,32 @@
 // wait in a bounded queue, and a repeat increments the count of the existing Event. A failed write
 // is requeued a limited number of times, unless the error is permanent. Uses core/v1, which every
 // version has and which shares its storage with events.k8s.io/v1.
+
+import { messageOf } from '../../lib/base/message-of.ts';
 import { formatTime } from '../api/time.ts';
-import type { KubeApi } from './kube-api.ts';
-import { KubeError } from './kube-error.ts';
-import {
-  EVENT_ATTEMPTS_MAX,
-  EVENT_MESSAGE_LENGTH_MAX,
-  EVENT_RETRY_MS_MAX,
-  EVENT_SERIES_MS,
-  EVENTS_KNOWN_MAX,
-  EVENTS_PENDING_MAX,
-} from './limits.ts';
-import { errorText, type Log } from './log.ts';
+import type { KubeApi, ObjectRef } from './kube-api.ts';
+import { KubeError, unlessMissing, unlessThere } from './kube-error.ts';
+import type { Log } from './log.ts';
 import { pause, retryWaitMs } from './pause.ts';
 
-export interface Subject {
+/**
+ * Enough pending Events for hundreds of clusters starting at once. Beyond it the oldest are
+ * dropped.
+ */
+const EVENTS_PENDING_MAX = 10_000;
+/** Events remembered for counting repeats. */
+const EVENTS_KNOWN_MAX = 1_000;
+/** A repeat within this time increments the count of the existing event. */
+const EVENT_SERIES_MS = 600_000;
+/** client-go's values: an event is dropped after about two minutes of failures. */
+const EVENT_ATTEMPTS_MAX = 12;
+const EVENT_RETRY_MS_MAX = 10_000;
+/** The API server refuses Events with longer messages. */
+const EVENT_MESSAGE_LENGTH_MAX = 1024;
+
+export interface Subject extends ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
 }
 
 export interface EventNote {
@@ -65,10 +71,10 @@ export class EventRecorder {
   readonly #instance: string;
   readonly #onRecord: (note: EventNote) => void;
   readonly #signal: AbortSignal;
-  readonly #known: Map<string, Series>;
-  readonly #pending: Pending[];
+  readonly #known: Map<string, Series> = new Map();
+  readonly #pending: Pending[] = [];
   #writing: Promise<void> | undefined;
-  #counter: number;
+  #counter: number = 0;
 
   constructor(api: EventApi, options: EventRecorderOptions) {
     this.#api = api;
@@ -76,10 +82,6 @@ export class EventRecorder {
     this.#instance = options.instance;
     this.#onRecord = options.onRecord ?? (() => {});
     this.#signal = options.signal;
-    this.#known = new Map();
-    this.#pending = [];
-    this.#writing = undefined;
-    this.#counter = 0;
   }
 
   record(subject: Subject, note: EventNote): void {
@@ -118,8 +120,9 @@ export class EventRecorder {
 
   async #recover(event: Pending, error: unknown): Promise<void> {
     const attempts = event.attempts + 1;
-    if (this.#signal.aborted || attempts >= EVENT_ATTEMPTS_MAX || isFinal(error)) {
-      const fields = { error: errorText(error), attempts, ...event.subject };
+    const isFinal = !(error instanceof KubeError) || error.isFinal;
+    if (this.#signal.aborted || attempts >= EVENT_ATTEMPTS_MAX || isFinal) {
+      const fields = { error: messageOf(error), attempts, ...event.subject };
       this.#log('warn', 'failed to write an event', fields);
       return;
     }
@@ -148,15 +151,10 @@ export class EventRecorder {
 
   /** False when the Event has expired meanwhile. */
   async #count({ subject }: Pending, { name, count, lastAtMs }: Series): Promise<boolean> {
-    try {
-      const place = { ...EVENTS, namespace: subject.namespace, name };
-      const lastTimestamp = formatTime(lastAtMs);
-      await this.#api.patch(place, { count, lastTimestamp }, this.#signal);
-      return true;
-    } catch (error) {
-      if (error instanceof KubeError && error.isNotFound) return false;
-      throw error;
-    }
+    const place = { ...EVENTS, namespace: subject.namespace, name };
+    const change = { count, lastTimestamp: formatTime(lastAtMs) };
+    const patched = this.#api.patch(place, change, this.#signal).then(() => true, unlessMissing);
+    return (await patched) ?? false;
   }
 
   async #create({ subject, name, type, reason, message, atMs }: Pending): Promise<void> {
@@ -176,14 +174,6 @@ export class EventRecorder {
       reportingComponent: EVENT_COMPONENT,
       reportingInstance: this.#instance,
     };
-    try {
-      await this.#api.create({ ...EVENTS, namespace }, event, this.#signal);
-    } catch (error) {
-      if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
-    }
+    await this.#api.create({ ...EVENTS, namespace }, event, this.#signal).catch(unlessThere);
   }
-}
-
-function isFinal(error: unknown): boolean {
-  return !(error instanceof KubeError) || error.isFinal;
 }

@@ -1,17 +1,21 @@
 // The API verbs: list, watch, create, apply, patch, replace the status, delete. Retries are left to
 // the caller. All writes use one field manager. Each request has a signal and its own deadline.
 import { FIELD_MANAGER } from '../api/names.ts';
-import { isJson, type Json, listAt, recordAt, textAt } from './decode.ts';
+import { listAt, recordAt, textAt } from './decode.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
-import {
-  LIST_PAGE_ITEMS,
-  LIST_TIMEOUT_MS,
-  WATCH_GRACE_MS,
-  WATCH_SECONDS_MIN,
-  WATCH_SECONDS_SPREAD,
-} from './limits.ts';
 import { type Place, pathOfPlace, type Resource } from './resource.ts';
 import type { Rest } from './rest.ts';
+
+/** Lists may be large. */
+const LIST_TIMEOUT_MS = 60_000;
+const LIST_PAGE_ITEMS = 500;
+/**
+ * The server ends a watch after this time, and the client slightly later, to detect dead
+ * connections.
+ */
+const WATCH_SECONDS_MIN = 60;
+const WATCH_SECONDS_SPREAD = 30;
+const WATCH_GRACE_MS = 15_000;
 
 export interface Selection {
   readonly namespace?: string | undefined;
@@ -67,9 +71,7 @@ export class KubeApi {
         timeoutMs: LIST_TIMEOUT_MS,
         signal,
       });
-      for (const item of listAt(isJson(page) ? page : {}, 'items')) {
-        items.push(resource.decode(item));
-      }
+      for (const item of listAt(recordAt(page), 'items')) items.push(resource.decode(item));
       const metadata = recordAt(page, 'metadata');
       pageToken = textAt(metadata, 'continue');
       if (pageToken === undefined || pageToken === '') {
@@ -201,8 +203,7 @@ export class KubeApi {
 
 function decodeEvent<T>(resource: Resource<T>, line: string): WatchEvent<T> | undefined {
   if (line === '') return undefined;
-  const raw: unknown = JSON.parse(line);
-  const event: Json = isJson(raw) ? raw : {};
+  const event = recordAt(JSON.parse(line));
   const object = recordAt(event, 'object');
   const resourceVersion = textAt(recordAt(object, 'metadata'), 'resourceVersion') ?? '';
   switch (event['type']) {

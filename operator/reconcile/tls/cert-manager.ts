@@ -5,8 +5,12 @@ import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildRequests } from '../../specs/cert-manager.ts';
 import { renewalMsOf } from '../view/authorities.ts';
-import { ISSUER_ASKED_MS, ISSUER_URGED_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
+
+/** An issuer whose CA is due for renewal is asked this often, since it may charge for each time. */
+const ISSUER_ASKED_MS = 86_400_000;
+/** The same on the CA's last day and after it, and while an EtcdUser waits for the new CA. */
+const ISSUER_URGED_MS = 3_600_000;
 
 export function reconcileRequests(view: ClusterView): readonly Action[] {
   return buildRequests(view.context, (name) => serialOf(view, name)).flatMap((certificate) => {
@@ -32,9 +36,11 @@ function serialOf({ observed, nowMs }: ClusterView, name: string): string | unde
   const seen = observed.secrets.get(name);
   const { authority } = (seen?.kind === 'present' && seen.certificate) || {};
   const isExpected = authority !== undefined && nowMs >= renewalMsOf(authority);
-  if (!isExpected && observed.hasIssuerChanged !== true) return undefined;
-  const hasTime =
-    !observed.hasIssuerChanged && (authority?.notAfterMs ?? 0) - nowMs > ISSUER_ASKED_MS;
+  const hasChanged = observed.users?.some(
+    ({ status }) => status?.conditions?.[0]?.reason === 'IssuerChanged',
+  );
+  if (!isExpected && !hasChanged) return undefined;
+  const hasTime = !hasChanged && (authority?.notAfterMs ?? 0) - nowMs > ISSUER_ASKED_MS;
   return String(nowMs - (nowMs % (hasTime ? ISSUER_ASKED_MS : ISSUER_URGED_MS)));
 }
 
