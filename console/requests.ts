@@ -3,8 +3,15 @@ import type { Api } from '../server/console/api.ts';
 import { t } from './texts/language.ts';
 import { currentToken, keepToken } from './token.ts';
 
-/** A failure that may pass by itself, such as a rate limit. Queries are repeated after it. */
+/** A failure that may pass by itself. Queries are repeated after it. */
 export class Passing extends Error {}
+
+class RateLimited extends Passing {}
+
+/** For a load of many requests, which would use up its user's rate limit again and again. */
+export function endAtRateLimit(error: unknown): never {
+  throw error instanceof RateLimited ? new Error(error.message) : error;
+}
 
 export class SignInRequired extends Passing {}
 
@@ -48,7 +55,8 @@ export async function post(
   if (status === 401) throw new SignInRequired(message);
   if (mode === 'write' && (status === 503 || status === 504) && message !== NO_LEADER)
     throw new OutcomeUnknown(t.outcomeUnknown(message));
-  throw status === 429 || status >= 500 ? new Passing(message) : new Error(message);
+  if (status === 429) throw new RateLimited(message);
+  throw status >= 500 ? new Passing(message) : new Error(message);
 }
 
 function unanswered(mode: PostOptions['mode'], cause?: unknown): Error {

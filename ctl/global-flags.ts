@@ -198,7 +198,7 @@ export async function clientSettings(invocation: Invocation): Promise<ClientSett
   return {
     tls: tlsOf(invocation),
     credentials: await credentialsOf(invocation),
-    requestTimeoutMs: flags.durationMs('command-timeout'),
+    requestTimeoutMs: flags.durationMs('command-timeout') || Number.POSITIVE_INFINITY,
     silentMs: flags.durationMs('command-timeout') + 1_000,
     keepAliveTimeMs: Math.max(flags.durationMs('keepalive-time'), KEEP_ALIVE_TIME_MIN_MS),
     keepAliveTimeoutMs: flags.durationMs('keepalive-timeout'),

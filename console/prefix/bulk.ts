@@ -13,7 +13,7 @@ import {
   type WireRange,
 } from '../gateway.ts';
 import { OPERATION_BYTES, TRANSFER_BATCH_KEYS } from '../limits.ts';
-import { postJson } from '../requests.ts';
+import { OutcomeUnknown, postJson, Unreachable } from '../requests.ts';
 import { t } from '../texts/language.ts';
 import { checkTransferSize, type ExportFile, type Pair } from './export-file.ts';
 
@@ -141,7 +141,10 @@ export async function planImport(
     const success = batch.map(({ key }) => ({
       request_range: { key: btoa(key), serializable: true },
     }));
-    const { responses = [] } = await transact({ success }, signal);
+    const { responses = [] } = await transact({ success }, signal).catch((cause) => {
+      // This transaction only reads.
+      throw cause instanceof OutcomeUnknown ? new Unreachable(t.disconnected, { cause }) : cause;
+    });
     for (const [i, pair] of batch.entries()) {
       const seen = responses[i]?.response_range?.kvs?.map(keyValueOf)[0] ?? null;
       const kind = seen?.value === pair.value ? 'unchanged' : 'modified';

@@ -12,6 +12,7 @@ import { Field } from '../parts/fields.tsx';
 import { Loaded } from '../parts/loaded.tsx';
 import { download } from '../parts/take-out.tsx';
 import { ValueDiff } from '../parts/value-diff.tsx';
+import { endAtRateLimit } from '../requests.ts';
 import { t } from '../texts/language.ts';
 import { type Query, settled, useQuery } from '../use-query.ts';
 import {
@@ -84,7 +85,7 @@ function Export({ revision, session, onClose, ...props }: DialogProps): JSX.Elem
   const prefix = parseKey(typed);
   const query = useQuery(prefix, async (signal) => {
     const counted = await countKeys(withPrefix(session.read, prefix), revision, signal);
-    const pairs = await readKeys(counted, signal);
+    const pairs = await readKeys(counted, signal).catch(endAtRateLimit);
     return { ...counted, pairs, file: writeExport({ prefix, pairs }) };
   });
   const { data } = settled(query);
@@ -141,7 +142,8 @@ function Import({ session, onClose, onOutcome }: DialogProps): JSX.Element {
   const target = typed ?? showKey(file?.prefix ?? '');
   const plan = useQuery(
     [file && chosen.round, target],
-    async (signal) => file && planImport(movedTo(parseKey(target), file), session, signal),
+    async (signal) =>
+      file && planImport(movedTo(parseKey(target), file), session, signal).catch(endAtRateLimit),
   );
   const rows = settled(plan).data;
   const [modified = [], created = [], unchanged = []] = ['modified', 'created', 'unchanged'].map(

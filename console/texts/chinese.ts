@@ -344,7 +344,8 @@ export const CHINESE: typeof ENGLISH = {
   historyTotal: (history, current) => `历史版本共 ${history}，当前的键和值共 ${current}`,
   noHistory: '没有历史版本。',
   clients: '客户端',
-  clientsNote: (seconds) => `本成员在 ${seconds} 秒内的负载，涵盖所有键`,
+  clientsNote: (seconds, forLeases) =>
+    `本成员在 ${seconds} 秒内（按租约排序时为 ${forLeases} 秒）的负载，涵盖所有键`,
   countClients: '计数',
   client: '客户端',
   memberTime: '耗时',

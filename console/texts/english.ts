@@ -369,7 +369,8 @@ export const ENGLISH = {
     `${history} of history, and ${current} of current keys and values`,
   noHistory: 'No old revisions.',
   clients: 'Clients',
-  clientsNote: (seconds: number) => `The load on this member in ${seconds} seconds, for all keys`,
+  clientsNote: (seconds: number, forLeases: number) =>
+    `The load on this member in ${seconds} seconds, or ${forLeases} by leases, for all keys`,
   countClients: 'Count',
   client: 'Client',
   memberTime: 'Time',

@@ -8,7 +8,7 @@ import { showNumber } from '../format.ts';
 import { KeyLink, Table } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
 import { Loaded } from '../parts/loaded.tsx';
-import { ask } from '../requests.ts';
+import { ask, endAtRateLimit } from '../requests.ts';
 import { setParams, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useQuery } from '../use-query.ts';
@@ -78,7 +78,9 @@ function Results({
 }): JSX.Element {
   const [from, setFrom] = useState('');
   const [progress, setProgress] = useState<SearchResult>();
-  const page = useQuery(from, (signal) => searchPage({ ...query, from }, setProgress, signal));
+  const page = useQuery(from, (signal) =>
+    searchPage({ ...query, from }, setProgress, signal).catch(endAtRateLimit),
+  );
   if (page.isLoading) {
     return (
       <div class="bar">

@@ -6,7 +6,7 @@ import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Binary, HistoryRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { showMs, showNumber, showSize } from '../format.ts';
-import { CLIENT_COUNT_MS, HOT_COUNT_MS, POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
+import { CLIENT_COUNT_MS, HOT_COUNT_MS, LEASE_COUNT_MS, POLL_MS, TOP_ROWS_MAX } from '../limits.ts';
 import { KeyLink, Share, Table } from '../parts/display.tsx';
 import { ParamField } from '../parts/fields.tsx';
 import { Loaded } from '../parts/loaded.tsx';
@@ -38,7 +38,7 @@ export function Top({ session, mayEdit, params: { prefix = '', separator = '/' }
       </OnRequest>
       <OnRequest
         title={t.clients}
-        note={t.clientsNote(CLIENT_COUNT_MS / 1000)}
+        note={t.clientsNote(CLIENT_COUNT_MS / 1000, LEASE_COUNT_MS / 1000)}
         action={t.countClients}
       >
         <Clients />
@@ -163,8 +163,9 @@ function Clients() {
   // A client that connects anew for each request stands out only in the sum of its host.
   const [byPort, setByPort] = useState(true);
   const [byLeases, setByLeases] = useState(false);
+  const durationMs = byLeases ? LEASE_COUNT_MS : CLIENT_COUNT_MS;
   const sortBy = byLeases ? 'leases' : 'time';
-  const request = { durationMs: CLIENT_COUNT_MS, limit: TOP_ROWS_MAX, sortBy, byPort } as const;
+  const request = { durationMs, limit: TOP_ROWS_MAX, sortBy, byPort } as const;
   const query = settled(useApi('clients', request));
   const head = [
     t.client,

@@ -11,7 +11,13 @@ import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
 import { boolFlag, durationFlag, textFlag, uintFlag } from '../flag-specs.ts';
-import { applyEnvironment, clientSettings, endpointsOf, GLOBAL_FLAGS } from '../global-flags.ts';
+import {
+  applyEnvironment,
+  clientSettings,
+  endpointsOf,
+  GLOBAL_FLAGS,
+  PATIENT,
+} from '../global-flags.ts';
 import { momentOf } from '../utl/archive-replay.ts';
 import { planRestore } from '../utl/restore-plan.ts';
 import { readRevisionBump } from '../utl/revision-bump.ts';
@@ -193,7 +199,8 @@ async function save(invocation: Invocation): Promise<string> {
   const keys = await encryptionKeys(flags);
   // Only the client of etcd reads this variable.
   if (flags.bool('direct')) process.env['no_grpc_proxy'] = '*';
-  const settings = await clientSettings(invocation);
+  // The member's hash of the backup may wait for a compaction.
+  const settings = { ...(await clientSettings(invocation)), ...PATIENT };
   const endpoints = await endpointsOf(invocation);
   return await withBucket(flags, async (bucket) => {
     for (const earlier of flags.list('replaces')) await bucket.remove(earlier);

@@ -39,7 +39,15 @@ export function allowedProgram(command: string): string {
 /** A file that cannot be read may hold a policy, so it allows nothing. */
 function readPreferences(path: string): Json {
   try {
-    return recordAt(parseYaml(readTextFile(path)));
+    const documents = readTextFile(path)
+      .split(/^---(?=\s|$)/m)
+      .map((text) => recordAt(parseYaml(text)));
+    // kubectl skips the documents that it does not know.
+    return (
+      documents.find(
+        (each) => 'credentialPluginPolicy' in each || 'credentialPluginAllowlist' in each,
+      ) ?? {}
+    );
   } catch (cause) {
     throw new Error(`error loading kuberc "${path}": ${messageOf(cause)}`, { cause });
   }

@@ -38,6 +38,7 @@ it.each([
   ['', 'login', /^bin$/],
   ['credentialPluginPolicy: AllowAll', OTHER, /^other$/],
   [DENY, 'login', /the policy is DenyAll/],
+  [`---\n---\napiVersion: other/v1\n---\n${DENY}`, 'login', /the policy is DenyAll/],
   ['credentialPluginPolicy: allowall', 'login', /the policy is allowall/],
   [only('command: login'), 'login', /^bin$/],
   [only('name: login'), LOGIN, /^bin$/],

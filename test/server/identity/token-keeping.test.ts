@@ -273,6 +273,18 @@ it('keeps no more tokens than fit the memory limit, from logins or from a table'
   expect(small.knows(newest)).toBe(true);
 });
 
+it('makes room with an idle token, not with an older one that is in use', async () => {
+  const time = new SteppedTime();
+  const { tokens, login, knows } = open(time, 3600, 3, 256 * 2 ** 20);
+  const [streaming, calling, idle] = ['a', 'b', 'c'].map((secret) => login(secret));
+  tokens.keepAlive(streaming, { finished: false });
+  for (let index = 3; index < 32_768; index++) login('t', index);
+  await pass(time, 60_000, 60_000);
+  tokens.holderOf(calling, 3);
+  login('u', 40_000);
+  expect([streaming, calling, idle].map((token) => knows(token))).toEqual([true, true, false]);
+});
+
 describe('an open stream', () => {
   it('keeps its token until a TTL after its end', () => {
     const time = new SteppedTime();
