@@ -269,8 +269,8 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   await backend.removeLeftovers();
   await recordFormat(paths.rocks, logger);
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
-  if (options.compression === 'auto') backend.watchCompression(options.wal.onFatal);
-  backend.watchFlushes(options.wal.onFatal);
+  if (options.compression === 'auto') backend.watchCompression();
+  backend.watchFlushes();
   const spareBytes = (): Promise<number> =>
     scratchBytes(paths.snap, options.keepsReserve === true ? backend : undefined);
   const position = readPosition(backend);

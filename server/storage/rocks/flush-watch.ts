@@ -1,38 +1,29 @@
 // Adapts a member's flushes, some seconds after writes and only while its disk has room. A tiny
 // store that is written slowly flushes early, which frees a memtable of deleted history. One that
-// got small files on a nearly full disk is reopened with the usual ones.
+// got small files on a nearly full disk gets the usual ones back.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
 import type { WatchedStore } from './compression-watch.ts';
-import { StoreFatalError } from './errors.ts';
 import { storeReserveBytes } from './generations/reserve.ts';
 import { stepBytesWithin } from './generations/tuning.ts';
-import { EARLY_FLUSH_BYTES, FLUSH_WATCH_MS, REOPEN_TRIES, SPARE_FLUSHES } from './limits.ts';
+import { EARLY_FLUSH_BYTES, FLUSH_WATCH_MS, SPARE_FLUSHES } from './limits.ts';
 
 export class FlushWatch {
   readonly #store: WatchedStore;
   /** The size of a flush that a start would choose. */
   readonly #flushBytes: number;
   readonly #logger: Logger;
-  readonly #onFatal: (error: Error) => void;
   /** Bytes written since the last check. */
   #writtenBytes = 0;
   #isPlanned = false;
-  #failures = 0;
 
-  constructor(
-    store: WatchedStore,
-    flushBytes: number,
-    logger: Logger,
-    onFatal: (error: Error) => void,
-  ) {
+  constructor(store: WatchedStore, flushBytes: number, logger: Logger) {
     this.#store = store;
     this.#flushBytes = flushBytes;
     this.#logger = logger;
-    this.#onFatal = onFatal;
   }
 
   onWritten(sizeBytes: number): void {
@@ -51,17 +42,11 @@ export class FlushWatch {
     const step = this.#dueStep(isBusy);
     if (step === undefined || space === undefined) return;
     if (space.freeBytes < this.#roomyBytes(space.totalBytes)) return;
-    try {
-      if (step === 'flush') await this.#store.liveGeneration.flush();
-      if (step === 'reopen') {
-        await this.#store.replacer.reopenLive();
-        this.#logger.info('the disk has room, so the store has its usual files and reserve again');
-      }
-    } catch (error) {
-      if (error instanceof StoreFatalError) this.#onFatal(error);
-      else if (++this.#failures === REOPEN_TRIES) {
-        this.#logger.warn('the store keeps its size of flushes until the next start', { error });
-      }
+    const live = this.#store.liveGeneration;
+    // A failed flush also fails the next write, which reports it.
+    if (step === 'flush') await live.flush().catch(() => undefined);
+    else if (await live.enlargeFlushes(this.#flushBytes)) {
+      this.#logger.info('the disk has room, so the store has its usual files and reserve again');
     }
   }
 
@@ -79,12 +64,12 @@ export class FlushWatch {
     setTimeout(() => void this.check(), FLUSH_WATCH_MS).unref();
   }
 
-  #dueStep(isBusy: boolean): 'flush' | 'reopen' | undefined {
+  #dueStep(isBusy: boolean): 'flush' | 'enlarge' | undefined {
     const store = this.#store;
-    if (store.replacer.isChanging || this.#failures >= REOPEN_TRIES) return undefined;
+    if (store.replacer.isChanging) return undefined;
     const { flushBytes, state } = store.liveGeneration;
     if (state.isFlushing()) return undefined;
-    if (flushBytes < this.#flushBytes) return 'reopen';
+    if (flushBytes < this.#flushBytes) return 'enlarge';
     // The value cache holds all of such a store. A larger one would be read more slowly from its
     // tables, and rewritten more often.
     const pays = flushBytes === FLUSH_BYTES_MAX && store.sizeInUseBytes() < EARLY_FLUSH_BYTES;

@@ -283,12 +283,6 @@ export const SAMPLE_PIECE_BYTES = 4096;
 export const SAMPLED_LEAVES = 16;
 export const SAMPLED_STREAM_BYTES: number = 2 * 1024 * 1024;
 
-/** Writes held for a clone that opens, which takes about a second. */
-export const ECHO_BYTES_MAX: number = 128 * 1024 * 1024;
-
-/** Attempts to reopen a store with compression. Each copies RocksDB's logs. */
-export const REOPEN_TRIES = 8;
-
 /** The largest store that a defragmentation copies, which takes a second or two. */
 export const COPIED_STORE_BYTES_MAX: number = 256 * 1024 * 1024;
 
@@ -329,5 +323,5 @@ export const LOST_FLUSH_POLL_MS = 250;
 export const EARLY_FLUSH_BYTES: number = 16 * 1024 * 1024;
 export const FLUSH_WATCH_MS = 10_000;
 
-/** An early flush or a reopening takes up to this many flushes of space, for a table and logs. */
+/** An early flush or a larger one takes up to this many flushes of space, for a table and logs. */
 export const SPARE_FLUSHES = 3;

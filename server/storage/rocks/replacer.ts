@@ -12,13 +12,10 @@ import { GenerationBuildError, StoreFatalError } from './errors.ts';
 import type { Generation } from './generations/generation.ts';
 import { linkCheckpoint } from './generations/index-checkpoint.ts';
 import { generationNumber } from './generations/pointer.ts';
-import { Echo } from './generations/write-mirror.ts';
 import type { GenerationDirectory, Purpose } from './opening/generation-directory.ts';
 import { namedGeneration } from './opening/generation-directory.ts';
-import { BlockLayout } from './records/block-layout.ts';
 import type { Layout } from './records/layout.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
-import { detachFiles, linkFiles } from './transfer/links.ts';
 
 /** The backend whose database is replaced. */
 export interface ReplacerHost {
@@ -35,9 +32,6 @@ export interface ReplacerHost {
   startOver(state: StoredState): void;
 }
 
-/** What keeps the next generation up to date. */
-type Follower = Pick<Successor, 'failure'>;
-
 /** It is unknown which generation the next start will find, so both must stay. */
 class SwitchError extends StoreFatalError {}
 
@@ -51,7 +45,6 @@ export class Replacer {
   readonly #spare: Set<Generation> = new Set();
   #defragmenting: Promise<void> | undefined = undefined;
   #replacing: Promise<void> | undefined = undefined;
-  #reopening: Promise<void> | undefined = undefined;
   readonly #closing: AbortController = new AbortController();
 
   constructor(generations: GenerationDirectory, logger: Logger, host: ReplacerHost) {
@@ -65,8 +58,7 @@ export class Replacer {
     return (
       this.#closing.signal.aborted ||
       this.#defragmenting !== undefined ||
-      this.#replacing !== undefined ||
-      this.#reopening !== undefined
+      this.#replacing !== undefined
     );
   }
 
@@ -76,30 +68,13 @@ export class Replacer {
 
   /** Waits until a running replacement of the live generation has succeeded or failed. */
   async whenChanged(): Promise<void> {
-    await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
+    await Promise.allSettled([this.#defragmenting, this.#replacing]);
   }
 
   /** Resolves when the old generations are deleted, except those that a view still reads. */
   async whenRetired(): Promise<void> {
     const idle = [...this.#retiring].filter(([generation]) => generation.borrowers.count === 0);
     await Promise.allSettled(idle.map(([, retired]) => retired));
-  }
-
-  /** Waits for `replaceWith` and `reopenLive`, however they end. */
-  async whenReplaced(): Promise<void> {
-    await Promise.allSettled([this.#replacing, this.#reopening]);
-  }
-
-  /**
-   * Switches to a clone of the live generation, which shares its tables and has the options that a
-   * start would give it. A GenerationBuildError leaves the store unchanged.
-   */
-  reopenLive(): Promise<void> {
-    if (this.isChanging) return Promise.reject(new GenerationBuildError('the store is changing'));
-    this.#reopening = this.#reopenLive().finally(() => {
-      this.#reopening = undefined;
-    });
-    return this.#reopening;
   }
 
   /** See RocksBackend.rewrite. */
@@ -191,7 +166,7 @@ export class Replacer {
     await Promise.all(
       [this.#host.live(), ...this.#spare].map((one) => one.borrowers.closeReaders()),
     );
-    await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
+    await this.whenChanged();
     // The raft log may have recorded their snapshot, so the next start decides on them.
     await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
     await this.discardRetired();
@@ -205,7 +180,7 @@ export class Replacer {
   }
 
   async #defragment(): Promise<void> {
-    await this.whenReplaced();
+    await Promise.allSettled([this.#replacing]);
     await this.#host.whenSwept();
     const successor = new Successor(await this.#createGeneration('copy'));
     const state = this.#host.state();
@@ -221,7 +196,7 @@ export class Replacer {
       await successor.sync();
       await linkCheckpoint(this.#host.live().path, successor.generation.path);
       this.#checkSuccessor(successor);
-      await this.#commitTo(successor.generation, successor);
+      await this.#commitTo(successor);
     } catch (cause) {
       if (cause instanceof SwitchError) throw cause;
       this.#host.writeAlsoTo(undefined);
@@ -235,45 +210,11 @@ export class Replacer {
     this.#switchTo(successor.generation);
   }
 
-  async #reopenLive(): Promise<void> {
-    await this.#host.whenSwept();
-    const { signal } = this.#closing;
-    const [live, state, echo] = [this.#host.live(), this.#host.state(), new Echo()];
-    const { layout } = state;
-    assert(layout instanceof BlockLayout, 'a store of an old format is converted, not reopened');
-    const directory = await this.makeDirectory();
-    let clone: Generation | undefined;
-    try {
-      const files = await linkFiles(live.path, directory, {
-        whenCommitted: () => this.#host.whenCommitted(signal).then(() => signal.throwIfAborted()),
-        onView: () => {
-          live.echo = echo;
-        },
-      });
-      await detachFiles(directory, files);
-      clone = await this.#generations.openClone(directory);
-      await echo.catchUp(clone, signal);
-      await echo.sync();
-      await linkCheckpoint(live.path, directory);
-      this.#checkSuccessor(echo);
-      await this.#commitTo(clone, echo);
-    } catch (cause) {
-      if (cause instanceof SwitchError) throw cause;
-      live.echo = undefined;
-      if (clone === undefined) await rm(directory, { recursive: true, force: true });
-      else await this.#generations.discard(clone);
-      throw asBuildError(cause);
-    }
-    live.handOver(clone);
-    state.layout = new BlockLayout(clone, layout.directory);
-    this.#switchTo(clone);
-  }
-
   /** Unless it throws SwitchError, a failure leaves the live generation named. */
-  async #commitTo(generation: Generation, successor: Follower): Promise<void> {
+  async #commitTo(successor: Successor): Promise<void> {
     const live = this.#host.live();
     try {
-      await this.#makeCurrent(generation);
+      await this.#makeCurrent(successor.generation);
     } catch (error) {
       // A full disk fails the write of the new pointer, before it replaces the old one.
       const named = await namedGeneration(this.#generations.path);
@@ -285,7 +226,7 @@ export class Replacer {
   }
 
   async #replaceWith(prepare: () => Promise<Generation>): Promise<void> {
-    await Promise.allSettled([this.#defragmenting, this.#reopening]);
+    await Promise.allSettled([this.#defragmenting]);
     const generation = await prepare();
     this.#closing.signal.throwIfAborted();
     const state = await loadState(generation);
@@ -313,7 +254,7 @@ export class Replacer {
     }
   }
 
-  #checkSuccessor(successor: Follower): void {
+  #checkSuccessor(successor: Successor): void {
     this.#closing.signal.throwIfAborted();
     if (successor.failure !== undefined) throw asBuildError(successor.failure);
   }

@@ -311,7 +311,7 @@ export class RocksBackend implements Backend {
    * Makes everything committed before this call survive a loss of power. Throws StoreFatalError.
    */
   async sync(): Promise<void> {
-    await Promise.all([this.#live.sync(), this.#live.echo?.sync(), this.#successor?.sync()]);
+    await Promise.all([this.#live.sync(), this.#successor?.sync()]);
   }
 
   get isCommitAwaited(): boolean {
@@ -386,13 +386,13 @@ export class RocksBackend implements Backend {
   }
 
   /** From now on the store is compressed once that pays. */
-  watchCompression(onFatal: (error: Error) => void): void {
-    this.#compressionWatch = new CompressionWatch(this, this.#logger, onFatal);
+  watchCompression(): void {
+    this.#compressionWatch = new CompressionWatch(this, this.#logger);
   }
 
   /** From now on the flushes adapt to the load and to the free space. */
-  watchFlushes(onFatal: (error: Error) => void): void {
-    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, this.#logger, onFatal);
+  watchFlushes(): void {
+    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, this.#logger);
   }
 
   get hasCheckpoint(): boolean {

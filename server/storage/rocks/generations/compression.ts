@@ -1,7 +1,7 @@
-// Decides whether RocksDB compresses a generation's tables, which it cannot change while that is
-// open. Compression triples the processor time of a flush, also for values that do not compress,
-// and the read of a small value would decompress a whole block. So it begins only once a sample
-// shows that it pays. An empty file in the generation records that.
+// Decides whether RocksDB compresses a generation's tables. Compression triples the processor time
+// of a flush, also for values that do not compress, and the read of a small value would decompress
+// a whole block. So it begins only once a sample shows that it pays. An empty file in the
+// generation records that.
 //
 // It never ends by itself: RocksDB would expand the old tables, on a disk that was sized for them.
 

@@ -11,7 +11,6 @@ import { checkRoom, neededBytes, reclaim } from './reclaim.ts';
 export interface GarbageHost {
   readonly liveGeneration: Generation;
   readonly hasOldLayout: boolean;
-  readonly replacer: { whenReplaced(): Promise<void> };
   sizeInUseBytes(): number;
   rewrite(): Promise<void>;
 }
@@ -100,13 +99,10 @@ export class Garbage {
     try {
       await this.removeBy(async () => {
         this.#stale = await reclaim(live, inUseBytes);
-        // A clone that is about to go live may have linked the old tables.
-        await this.#store.replacer.whenReplaced();
-        if (live !== this.#store.liveGeneration) throw new Error('the store was replaced');
       });
     } catch (error) {
       if (live === this.#store.liveGeneration) throw error;
-      // The new generation may be a clone that shares the old tables, so start again.
+      // A snapshot has replaced the store, and has closed the old one.
       await this.#remove(prefersCopy);
     }
   }

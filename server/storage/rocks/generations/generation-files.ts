@@ -11,23 +11,24 @@ import { RELEASE_POLL_BYTES } from '../limits.ts';
 import { LogWriteback } from '../writeback/log-writeback.ts';
 import { SpaceRelease } from '../writeback/space-release.ts';
 import { TableWriteback } from '../writeback/table-writeback.ts';
-import type { RocksState } from './rocks-state.ts';
+import type { Generation } from './generation.ts';
 import { SyncedLogsFile } from './synced-logs.ts';
 
 export class GenerationFiles {
   readonly tables: TableWriteback;
   readonly logs: LogWriteback;
   readonly #path: string;
-  readonly #flushBytes: number;
+  readonly #generation: Generation;
   readonly #isTableInUse: (name: string) => boolean;
   readonly #syncedLogs: SyncedLogsFile;
   /** Created after the first large write. */
   #space: SpaceRelease | undefined = undefined;
   #bytesSincePoll = 0;
 
-  constructor(directory: string, flushBytes: number, state: RocksState, isClosing: () => boolean) {
+  constructor(generation: Generation, isClosing: () => boolean) {
+    const { path: directory, state } = generation;
     this.#path = directory;
-    this.#flushBytes = flushBytes;
+    this.#generation = generation;
     this.#isTableInUse = (name) => isClosing() || state.hasTable(name);
     this.#syncedLogs = new SyncedLogsFile(directory);
     this.tables = new TableWriteback(directory, () => state.isFlushing() || state.isCompacting());
@@ -38,8 +39,9 @@ export class GenerationFiles {
   wrote(putBytes: number): void {
     this.logs.wrote(putBytes);
     this.#bytesSincePoll += putBytes;
+    if (this.#bytesSincePoll < RELEASE_POLL_BYTES) return;
     // A small disk needs its space back at once, and has small files.
-    if (this.#bytesSincePoll < RELEASE_POLL_BYTES || this.#flushBytes < FLUSH_BYTES_MAX) return;
+    if (this.#generation.flushBytes < FLUSH_BYTES_MAX) return;
     this.#bytesSincePoll = 0;
     this.#space ??= new SpaceRelease(this.#path, this.#isTableInUse);
     void this.#space.poll();

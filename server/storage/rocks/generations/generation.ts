@@ -9,7 +9,7 @@
 //
 // The drawback is that a log file is retained until both columns have flushed it. The meta column
 // gets only a few bytes per commit, so after a million puts in large commits a restart would still
-// replay every log. The binding cannot flush a column, so two large records force the flush.
+// replay every log. So the meta column is made to flush whenever the revisions do.
 
 import type {
   ColumnChoice,
@@ -33,8 +33,7 @@ import { Compactor } from './compactor.ts';
 import { GenerationFiles } from './generation-files.ts';
 import { RocksState } from './rocks-state.ts';
 import { RowStream } from './row-stream.ts';
-import { openOptionsOf, stepBytesOn } from './tuning.ts';
-import type { Echo } from './write-mirror.ts';
+import { COMPRESSION_OPTIONS, flushOptionsOf, openOptionsOf, stepBytesOn } from './tuning.ts';
 
 export type ColumnName = 'revisions' | 'meta';
 
@@ -46,22 +45,20 @@ interface Tuning {
 export class Generation {
   readonly path: string;
   /** Bytes of revisions that RocksDB flushes to one table. */
-  readonly flushBytes: number;
+  flushBytes: number;
   /** The most that one step of a compaction reads, where that can be limited. */
-  readonly stepBytes: number;
+  stepBytes: number;
   /** New tables are compressed; see compression.ts. */
-  readonly isCompressed: boolean;
+  isCompressed: boolean;
   readonly state: RocksState;
   readonly files: GenerationFiles;
   readonly compactor: Compactor;
   readonly borrowers: Borrowers = new Borrowers();
   /** Set while this is the live generation. */
   onDamage: ((damage: string) => void) | undefined = undefined;
-  /** Gets every batch, and is synced with this one. */
-  echo: Echo | undefined = undefined;
   readonly #db: External;
   readonly #columns: Columns;
-  #batch: External;
+  readonly #batch: External;
   /**
    * Only meta needs an option. Revisions use the default column, which is fastest in the binding.
    */
@@ -83,7 +80,7 @@ export class Generation {
     this.isCompressed = tuning.isCompressed;
     this.state = new RocksState(
       (name) => (this.#closing === undefined ? native.db_get_property(db, name) : ''),
-      tuning.flushBytes,
+      tuning.flushBytes < FLUSH_BYTES_MAX,
     );
     this.#db = db;
     this.#columns = columns;
@@ -99,8 +96,7 @@ export class Generation {
       highWaterMarkBytes: STORE_READ_BYTES,
     };
     this.#revisionBytes = 0;
-    const isClosing = (): boolean => this.#closing !== undefined;
-    this.files = new GenerationFiles(directory, tuning.flushBytes, this.state, isClosing);
+    this.files = new GenerationFiles(this, () => this.#closing !== undefined);
     this.compactor = new Compactor(this, db, columns);
     this.#putBytes = 0;
     this.#closing = undefined;
@@ -169,13 +165,32 @@ export class Generation {
     const columns = native.db_open(db, openOptionsOf(flushBytes, false), () => undefined);
     const opened = must(columns, 'the database behind a handle is open');
     const attached = new Generation(directory, db, opened, { flushBytes, isCompressed: false });
-    attached.compactor.skipLimit();
+    attached.compactor.leaveToOwner();
     return attached;
   }
 
-  /** Compression would take effect in a successor. */
+  /** False with small flushes, which have their own compression. */
   get mayCompress(): boolean {
     return !this.isCompressed && this.flushBytes >= FLUSH_BYTES_MAX;
+  }
+
+  /** Compresses the tables that are written from now on. False if the addon cannot. */
+  async compress(): Promise<boolean> {
+    // That also limits the memory for training a dictionary.
+    await this.compactor.limitSteps();
+    this.isCompressed = await this.compactor.setOptions(COMPRESSION_OPTIONS);
+    return this.isCompressed;
+  }
+
+  /** Raises the size of a flush, if the addon can. */
+  async enlargeFlushes(flushBytes: number): Promise<boolean> {
+    const stepBytes = stepBytesOn(this.path, flushBytes);
+    // The limit for the old size must not arrive later.
+    await this.compactor.limitSteps();
+    if (!(await this.compactor.setOptions(flushOptionsOf(flushBytes, stepBytes)))) return false;
+    this.flushBytes = flushBytes;
+    this.stepBytes = stepBytes;
+    return true;
   }
 
   /** The handle for `attach`. */
@@ -222,15 +237,8 @@ export class Generation {
   write(): void {
     const putBytes = this.#putBytes;
     this.#putBytes = 0;
-    this.writeBatch(this.#batch, putBytes);
-    if (this.echo?.take(this.#batch, putBytes) === true) this.#batch = native.batch_init();
-    else native.batch_clear(this.#batch);
-  }
-
-  /** Ends the echo, and gives the clone what is staged. */
-  handOver(clone: Generation): void {
-    this.echo = undefined;
-    [clone.#batch, this.#batch] = [this.#batch, clone.#batch];
+    this.#writeBatch(this.#batch, putBytes);
+    native.batch_clear(this.#batch);
   }
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
@@ -344,7 +352,7 @@ export class Generation {
   }
 
   /** `putBytes`: those of its revisions. The batch stays as it is. */
-  writeBatch(batch: External, putBytes: number): void {
+  #writeBatch(batch: External, putBytes: number): void {
     assert(this.#closing === undefined, 'write to a closed store');
     try {
       native.batch_write(this.#db, batch, undefined);
@@ -369,10 +377,12 @@ export class Generation {
   #flushMeta(): void {
     this.#revisionBytes = 0;
     void this.compactor.limitSteps();
+    if (this.compactor.flushMeta()) return;
+    // Without that call, two large records force the flush.
     const ballast = new Uint8Array(BALLAST_BYTES);
     const batch = native.batch_init();
     native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);
-    for (let i = 0; i < BALLAST_COUNT; i++) this.writeBatch(batch, 0);
+    for (let i = 0; i < BALLAST_COUNT; i++) this.#writeBatch(batch, 0);
   }
 
   #readError(cause: unknown): StoreFatalError {

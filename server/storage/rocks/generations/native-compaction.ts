@@ -70,22 +70,12 @@ export async function compactRange(
   }
 }
 
-/** Changes options of the revisions, given as "name=value;name=value". */
-export async function setOptions(db: External, columns: Columns, text: string): Promise<void> {
-  await callsOn(db, columns, 'default').setOptions(text);
-}
-
-/** Requests a flush of both columns, without waiting for it. */
-export async function requestFlush(db: External, columns: Columns): Promise<void> {
-  await callsOn(db, columns, 'default').flush();
-  await callsOn(db, columns, 'meta').flush();
-}
-
 function cancelAll(): void {
   for (const canceled of RUNNING) canceled.fill(1);
 }
 
-function callsOn(db: External, columns: Columns, name: keyof Columns): ColumnCalls {
+/** The calls on one column. `canCompact` must be true. */
+export function callsOn(db: External, columns: Columns, name: keyof Columns): ColumnCalls {
   if (!('column_compact' in native)) return prebuiltCalls(native.db_get_handle(db), name);
   const own = native;
   const column = columns[name];

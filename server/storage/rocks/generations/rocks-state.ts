@@ -6,12 +6,13 @@ import { COMPACTION_JOBS, MEMTABLES_PER_FLUSH } from '../limits.ts';
 
 export class RocksState {
   readonly #property: (name: string) => string;
-  readonly #flushBytes: number;
+  /** The database was opened with the preset for small memtables; see tuning.ts. */
+  readonly #hasPreset: boolean;
 
   /** `property` returns an empty text once the database is being closed. */
-  constructor(property: (name: string) => string, flushBytes: number) {
+  constructor(property: (name: string) => string, hasPreset: boolean) {
     this.#property = property;
-    this.#flushBytes = flushBytes;
+    this.#hasPreset = hasPreset;
   }
 
   isFlushing(): boolean {
@@ -42,7 +43,7 @@ export class RocksState {
     if (!this.isFlushing() || this.hasFailed()) return false;
     // The preset for small memtables flushes two at once and lets up to six wait.
     if (this.#hasPreset) return this.#waitingMemtables() > MEMTABLES_PER_FLUSH;
-    return this.#number('cur-size-active-mem-table') > this.#flushBytes / 2;
+    return this.#number('cur-size-active-mem-table') > FLUSH_BYTES_MAX / 2;
   }
 
   /** Uncompressed bytes of the revisions in tables and memtables, deleted ones included. */
@@ -74,10 +75,6 @@ export class RocksState {
 
   hasTable(name: string): boolean {
     return this.#property('rocksdb.sstables').includes(` ${Number.parseInt(name, 10)}:`);
-  }
-
-  get #hasPreset(): boolean {
-    return this.#flushBytes < FLUSH_BYTES_MAX;
   }
 
   #waitingMemtables(): number {

@@ -1,7 +1,8 @@
 // Chooses RocksDB's options for the memory and the disk that a member has.
 //
-// The binding can set the size of a memtable only through a preset that also compresses the older
-// tables with zstd. That costs processor time, so it is used only where memory or disk is small.
+// When it opens a database, the binding can set the size of a memtable only through a preset that
+// also compresses the older tables with zstd. That costs processor time, so it is used only where
+// memory or disk is small.
 // Its other form of compression covers all tables, and always trains a dictionary for each: it has
 // no option for the level or the dictionary. RocksDB holds a table in memory for that training,
 // unless native-compaction.ts can set a limit.
@@ -16,6 +17,7 @@ import {
   DICTIONARY_SOURCE_BYTES,
   FLUSH_BYTES_MIN,
   FLUSHES_PER_SMALL_DISK,
+  MEMTABLES_PER_FLUSH,
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
   PREALLOCATED_FLUSHES,
@@ -67,6 +69,27 @@ export function openOptionsOf(flushBytes: number, isCompressed: boolean): OpenOp
       },
     },
   };
+}
+
+/** What the binding sets when it opens a column with compression. */
+export const COMPRESSION_OPTIONS: string =
+  'compression=kZSTD;compression_opts.max_dict_bytes=16384;' +
+  'compression_opts.zstd_max_train_bytes=1638400';
+
+/**
+ * Gives a database that was opened with the preset the options that a start with larger flushes
+ * would. It still flushes two memtables together, which RocksDB cannot change.
+ */
+export function flushOptionsOf(flushBytes: number, stepBytes: number): string {
+  // Without the preset, these are RocksDB's defaults.
+  const levels =
+    flushBytes < FLUSH_BYTES_MAX
+      ? `target_file_size_base=${Math.floor(flushBytes / 4)};max_bytes_for_level_base=${2 * flushBytes}`
+      : `target_file_size_base=${flushBytes};max_bytes_for_level_base=${4 * flushBytes};` +
+        'level0_file_num_compaction_trigger=4;compression_per_level=';
+  const memtableBytes = Math.floor(flushBytes / MEMTABLES_PER_FLUSH);
+  // Of an option that is given twice, the last value counts.
+  return `write_buffer_size=${memtableBytes};${levels};${stepOptionsOf(flushBytes, stepBytes)}`;
 }
 
 /** The most input of one compaction step on this disk; see STEP_FLUSHES. */

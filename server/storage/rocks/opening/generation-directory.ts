@@ -150,11 +150,6 @@ export class GenerationDirectory {
     if (verdict.kind !== 'whole') {
       throw new StoreOpenError('unreadable', `the snapshot in ${directory} is missing or damaged`);
     }
-    return this.openClone(directory);
-  }
-
-  /** Opens files that this process has just taken from the live generation. */
-  openClone(directory: string): Promise<Generation> {
     return Generation.open(directory, this.flushBytes, this.#isCompressed(directory));
   }
 

@@ -28,7 +28,7 @@ export class BlockLayout implements Layout {
   readonly #packer: BlockPacker;
   readonly #key: RevisionKeyScratch = new RevisionKeyScratch();
 
-  /** For an empty generation, or a clone of the one with that directory; otherwise use `load`. */
+  /** For an empty generation; otherwise use `load`. */
   constructor(generation: Generation, directory: BlockDirectory = new BlockDirectory([])) {
     this.generation = generation;
     this.directory = directory;

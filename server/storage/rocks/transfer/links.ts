@@ -2,13 +2,13 @@
 // The result is what kill -9 would leave at that moment: tables never change, and the logs and the
 // manifest only grow, so their sizes fix them.
 
-import { createReadStream, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { assert } from '../../../../lib/base/assert.ts';
-import { ignoreMissing, replaceFile } from '../../../../lib/process/durable-files.ts';
+import { ignoreMissing } from '../../../../lib/process/durable-files.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
-import { LINK_TRIES, WRITEBACK_PIECE_BYTES } from '../limits.ts';
+import { LINK_TRIES } from '../limits.ts';
 import { linkFile, linkFileSync } from '../made-links.ts';
 import { isSentName, type SentFile } from './file-stream.ts';
 
@@ -34,17 +34,6 @@ export async function linkFiles(from: string, to: string, capture: Capture): Pro
     return files;
   }
   throw new Error(`the files in ${from} keep changing`);
-}
-
-/** Replaces the links to files that still grow with copies, so that RocksDB may open them. */
-export async function detachFiles(directory: string, files: readonly SentFile[]): Promise<void> {
-  for (const { name, sizeBytes } of files.filter((file) => /\.log$|^MANIFEST/.test(file.name))) {
-    const file = path.join(directory, name);
-    const part = { end: sizeBytes - 1, highWaterMark: WRITEBACK_PIECE_BYTES };
-    await replaceFile(file, sizeBytes === 0 ? '' : createReadStream(file, part));
-    // A file system that caches the size of each name may end the read early.
-    if ((await stat(file)).size !== sizeBytes) throw new Error(`the copy of ${file} is incomplete`);
-  }
 }
 
 class Links {

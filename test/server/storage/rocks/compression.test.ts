@@ -3,7 +3,6 @@
 // A failure means wasted disk, slower small values, or lost writes.
 
 import { createHash } from 'node:crypto';
-import { readdirSync, rmSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
@@ -11,12 +10,13 @@ import {
   markCompressed,
   paysFor,
 } from '../../../../server/storage/rocks/generations/compression.ts';
+import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { SimBackend } from '../../../sim/sim-backend.ts';
 import { Pods } from '../../../support/pods.ts';
 import { until } from '../../../support/until.ts';
 import { contentOf } from './store-content.ts';
-import { openStore, temporaryDirectory } from './temporary-store.ts';
+import { openStore, revisionOptionsOf, temporaryDirectory } from './temporary-store.ts';
 
 const GB = 1e9;
 const pods = new Pods();
@@ -36,7 +36,7 @@ it.each([
 
 it('does not pay without values', () => expect(paysFor([], GB)).toBe(false));
 
-it('reopens beside writers, with writes staged in every turn', async () => {
+it.runIf(canCompact())('begins beside writers, with writes staged in every turn', async () => {
   const directory = await temporaryDirectory();
   const [store, reference] = [await openStore(directory), new SimBackend()];
   let main = 1;
@@ -53,13 +53,12 @@ it('reopens beside writers, with writes staged in every turn', async () => {
   for (let i = 0; i < 500; i++) write();
   await markCompressed(store.liveGeneration.path);
   let isOver = false;
-  const reopened = store.replacer.reopenLive().finally(() => (isOver = true));
+  const begun = store.liveGeneration.compress().finally(() => (isOver = true));
   for (; !isOver; await setImmediate()) write();
-  await reopened;
+  await begun;
   expect(store.liveGeneration.isCompressed).toBe(true);
   for (const backend of [store, reference]) backend.commit();
   expect(contentOf(store)).toEqual(contentOf(reference));
-  await until('the old generation is gone', () => readdirSync(directory).length === 2);
   await store.close();
   const again = await openStore(directory);
   expect(again.liveGeneration.isCompressed).toBe(true);
@@ -68,19 +67,26 @@ it('reopens beside writers, with writes staged in every turn', async () => {
   expect(again.liveGeneration.isCompressed).toBe(true);
 });
 
-it('stays as it is when the clone cannot be opened', async () => {
-  const directory = await temporaryDirectory();
-  const store = await openStore(directory);
-  const { path } = store.liveGeneration;
-  store.putRevision(2, 0, false, pods.value(1));
-  store.commit();
-  rmSync(`${path}/${readdirSync(path).find((name) => name.startsWith('MANIFEST'))}`);
-  await expect(store.replacer.reopenLive()).rejects.toThrow('cannot build');
-  expect([store.liveGeneration.path, readdirSync(directory).length]).toEqual([path, 2]);
-  store.putRevision(3, 0, false, pods.value(1));
-  store.commit();
-  expect(contentOf(store)).toHaveLength(2);
-});
+it.runIf(canCompact())(
+  'begins with the options of a start, and shrinks the next table',
+  async () => {
+    const directory = await temporaryDirectory();
+    const store = await openStore(directory);
+    const live = store.liveGeneration;
+    await markCompressed(live.path);
+    await live.compress();
+    for (let main = 2; main < 500; main++) store.putRevision(main, 0, false, pods.value(main));
+    store.commit();
+    await live.flush();
+    await until('the table', () => live.state.tableBytes() > 0);
+    expect(live.state.tableBytes()).toBeLessThan(store.sizeInUseBytes() / 3);
+    const options = revisionOptionsOf(live);
+    await store.close();
+    const again = (await openStore(directory)).liveGeneration;
+    await again.compactor.limitSteps();
+    expect(options).toEqual(revisionOptionsOf(again));
+  },
+);
 
 it.each([
   ['auto', false, undefined, false],

@@ -46,9 +46,6 @@ describe('a killed process', () => {
     ['defragment', 2, 7],
     ['defragment', 3, 13],
     ['defragment', 4, 29],
-    ['reopen', 1, 0],
-    ['reopen', 2, 11],
-    ['reopen', 3, 97],
   ])('mode %s leaves whole commits', async (mode, defragmentations, linesAfter) => {
     const directory = await temporaryDirectory();
     const child = startWriter(directory, mode, '');

@@ -4,9 +4,10 @@
 import { expect, it, vi } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { FlushWatch } from '../../../../server/storage/rocks/flush-watch.ts';
+import { Generation } from '../../../../server/storage/rocks/generations/generation.ts';
 import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
 import { until } from '../../../support/until.ts';
-import { openStore } from './temporary-store.ts';
+import { openStore, revisionOptionsOf, temporaryDirectory } from './temporary-store.ts';
 
 const MIB = 2 ** 20;
 const space = { freeBytes: 0, totalBytes: 8192 * MIB };
@@ -19,9 +20,7 @@ vi.mock('../../../../lib/process/disk-space.ts', async (original) => ({
 async function watched(diskMib = 8192) {
   space.totalBytes = diskMib * MIB;
   const store = await openStore();
-  const watch = new FlushWatch(store, 64 * MIB, SILENT_LOGGER, (error) =>
-    expect.fail(error.message),
-  );
+  const watch = new FlushWatch(store, 64 * MIB, SILENT_LOGGER);
   // As if the history had been compacted.
   const inUse = vi.spyOn(store, 'sizeInUseBytes').mockReturnValue(MIB);
   let main = 1;
@@ -58,7 +57,7 @@ it.runIf(canCompact())(
   },
 );
 
-it.each([
+it.runIf(canCompact()).each([
   [8192, 507],
   [1024, 448],
 ])('ends the small files of a snapshot on %i MiB once %i are free', async (diskMib, freeMib) => {
@@ -71,6 +70,24 @@ it.each([
   await checkWith(freeMib);
   expect([store.liveGeneration.flushBytes, store.getRevision(2, 0)[0]]).toEqual([64 * MIB, 2]);
 });
+
+it.runIf(canCompact()).each([16, 64])(
+  'gives flushes of %i MiB the options of a start',
+  async (mib) => {
+    const small = await Generation.create(await temporaryDirectory(), 4 * MIB);
+    const started = await Generation.create(await temporaryDirectory(), mib * MIB);
+    await Promise.all([small.enlargeFlushes(mib * MIB), started.compactor.limitSteps()]);
+    await Promise.all([small.close(), started.close()]);
+    expect(small.stepBytes).toBe(started.stepBytes);
+    expect(revisionOptionsOf(small)).toEqual({
+      ...revisionOptionsOf(started),
+      write_buffer_size: `${(mib / 2) * MIB}`,
+      min_write_buffer_number_to_merge: '2',
+      max_write_buffer_number: '6',
+      arena_block_size: `${MIB / 4}`,
+    });
+  },
+);
 
 it('leaves a store alone that closes while the disk is measured', async () => {
   const { store, write, checkWith } = await watched();

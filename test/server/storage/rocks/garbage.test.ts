@@ -5,10 +5,9 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { canCompact } from '../../../../server/storage/rocks/generations/native-compaction.ts';
-import { Echo } from '../../../../server/storage/rocks/generations/write-mirror.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { LinkedFiles } from '../../../../server/storage/rocks/snapshots/linked-files.ts';
 import { until } from '../../../support/until.ts';
@@ -67,23 +66,6 @@ describe.runIf(canCompact())('in place', () => {
     expect([holders(directory), store.liveGeneration.path]).toEqual([[], path]);
     await store.close();
     expect(contentOf(await openStore(directory))).toHaveLength(content.length);
-  });
-
-  it('erases a record from the tables that a reopening has already linked', async () => {
-    const { store, directory } = await filledStore();
-    remove(store, (main) => main === 300);
-    const waits = vi.spyOn(store.replacer, 'whenReplaced');
-    let removing: Promise<void> | undefined;
-    const sync = vi.spyOn(Echo.prototype, 'sync').mockImplementationOnce(async () => {
-      removing = store.garbage.remove();
-      const isOver = () => waits.mock.calls.length > 0 || store.garbage.sizeBytes === 0;
-      await until('the end of the first compaction', isOver);
-    });
-    onTestFinished(() => sync.mockRestore());
-    await store.replacer.reopenLive();
-    await removing;
-    await store.replacer.whenRetired();
-    expect(holders(directory)).toEqual([]);
   });
 
   it('frees the space of deletions that are spread evenly, without writers', async () => {

@@ -1,13 +1,13 @@
 // The store on a file system that behaves like sshfs: a deleted name leaves a link count of 0, and
 // each name has its own cached size. A failure means that live tables are truncated, or that a
-// reopened store lacks its last writes.
+// sent store lacks its last writes.
 
 import { appendFileSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { RELEASE_PIECE_BYTES } from '../../../../server/storage/rocks/limits.ts';
-import { detachFiles, linkFiles } from '../../../../server/storage/rocks/transfer/links.ts';
+import { linkFiles } from '../../../../server/storage/rocks/transfer/links.ts';
 import {
   removeInPieces,
   SpaceRelease,
@@ -99,9 +99,4 @@ it('captures a file that has grown since it was linked with its present size', a
   const files = await linkFiles(live, copy, { ...AT_ONCE, whenCommitted });
   expect(files).toContainEqual({ name: '000002.sst', sizeBytes: LARGE + 4 });
   expect(statSync(join(copy, '000002.sst')).size).toBe(LARGE + 4);
-});
-
-it('fails if a log is read shorter than it was captured', async () => {
-  const detached = detachFiles(live, [{ name: '000003.log', sizeBytes: 2 }]);
-  await expect(detached).rejects.toThrow('is incomplete');
 });

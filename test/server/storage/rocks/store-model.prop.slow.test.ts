@@ -223,8 +223,7 @@ class Model {
     else if (choice < 86)
       this.defragmenting = Promise.all([this.defragmenting, this.rocks.defragment()]);
     else if (choice < 94) await this.sweep();
-    else if (choice < 97 && !this.rocks.replacer.isChanging && !this.rocks.hasOldLayout)
-      this.defragmenting = Promise.all([this.defragmenting, this.rocks.replacer.reopenLive()]);
+    else if (choice < 97) await this.rocks.liveGeneration.compress();
     for (let turns = this.random.below(12); turns > 0; turns--) await setImmediate();
     this.read();
   }

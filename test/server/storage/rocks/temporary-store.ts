@@ -1,5 +1,6 @@
 // The temporary directories of this folder's tests and the stores opened in them.
 
+import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -30,4 +31,14 @@ export function replaceContents({ replacer }, buckets) {
   return replacer.replaceWith(() =>
     replacer.build((empty, signal) => new GenerationFiller(empty, signal).importBuckets(buckets)),
   );
+}
+
+/** The options of the revisions' column, as RocksDB last saved them. */
+export function revisionOptionsOf({ path }: { path: string }): Record<string, string> {
+  const newest = readdirSync(path)
+    .filter((name) => /^OPTIONS-\d+$/.test(name))
+    .sort()
+    .at(-1);
+  const [, section = ''] = readFileSync(`${path}/${newest}`, 'utf8').split(/\[CFOptions "\w+"\]/);
+  return Object.fromEntries([...section.matchAll(/^ +(\w+)=(.*)$/gm)].map(([, ...pair]) => pair));
 }

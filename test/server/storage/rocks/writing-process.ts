@@ -14,7 +14,7 @@ const counterKey = Buffer.from('counter');
 
 async function defragmentForever(): Promise<void> {
   for (;;) {
-    await (mode === 'reopen' ? store.replacer.reopenLive() : store.rewrite());
+    await store.rewrite();
     writeOut('defragmented\n');
   }
 }
