@@ -13,11 +13,9 @@ export interface BaseSource {
   readonly at: LogPosition;
   readonly timeMs: number;
   readonly digest: Promise<Digest>;
-  /** The database, without a trailing hash. */
+  /** The database with its trailing hash, and compressed if the archive is. */
   readonly path: string;
   readonly sizeBytes: number;
-  /** The file has the hash already, and is compressed. */
-  readonly isPacked?: boolean;
   /** For a database that is not on a disk. */
   read?(): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
@@ -53,11 +51,10 @@ async function putSnapshot(
   const pieces = (): AsyncIterable<Uint8Array> => source.read?.() ?? createReadStream(source.path);
   const hash = createHash('sha256');
   for await (const piece of pieces()) hash.update(piece);
-  const own = source.isPacked === true ? new Uint8Array(0) : hash.copy().digest();
   const file = {
-    sizeBytes: source.sizeBytes + own.length,
-    sha256: hash.update(own).digest('hex'),
-    read: () => Readable.from(withHash(pieces(), own)),
+    sizeBytes: source.sizeBytes,
+    sha256: hash.digest('hex'),
+    read: () => Readable.from(pieces()),
   };
   const name = baseName(writer, chain, source.at);
   try {
@@ -70,12 +67,4 @@ async function putSnapshot(
     await bucket.put(snapshotName(other), file);
     return other;
   }
-}
-
-async function* withHash(
-  pieces: AsyncIterable<Uint8Array>,
-  hash: Uint8Array,
-): AsyncGenerator<Uint8Array> {
-  yield* pieces;
-  if (hash.length > 0) yield hash;
 }

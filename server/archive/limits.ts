@@ -144,3 +144,6 @@ export const REPLAY_CACHE_BYTES: number = 4 * 1024 * 1024;
 
 /** A compressed base looks at the free disk space after writing this much. */
 export const PACKED_POLL_BYTES: number = 8 * 1024 * 1024;
+
+/** Interval between free-space checks during a verification, which writes 20 MB meanwhile. */
+export const ROOM_POLL_MS = 100;

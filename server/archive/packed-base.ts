@@ -1,8 +1,9 @@
-// Compresses a base into a temporary file while it is exported, since an upload needs its size
-// first. The uncompressed snapshot never takes room on the disk.
+// Writes a base to a temporary file while it is exported, since an upload needs its size first. A
+// compressed one never takes its full size on the disk.
 
 import { createHash } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
+import { EtcdError } from '../../lib/base/errors.ts';
 import { writeScratchFile } from '../../lib/process/durable-files.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
 import { gzipped } from '../../lib/process/gzip.ts';
@@ -10,13 +11,18 @@ import type { SnapshotBytes } from '../storage/snapshot-export.ts';
 import type { BaseSource } from './base-writer.ts';
 import { PACKED_POLL_BYTES } from './limits.ts';
 
-export type PackedBase = Pick<BaseSource, 'path' | 'sizeBytes' | 'isPacked' | 'close'>;
+export type PackedBase = Pick<BaseSource, 'path' | 'sizeBytes' | 'close'>;
+
+interface PackOptions {
+  readonly path: string;
+  readonly isCompressed: boolean;
+  readonly freeBytes: () => Promise<number>;
+}
 
 /** Closes `exported`. Throws, and leaves no file, before the disk is full. */
 export async function packBase(
   exported: SnapshotBytes,
-  path: string,
-  freeBytes: () => Promise<number>,
+  { path, isCompressed, freeBytes }: PackOptions,
 ): Promise<PackedBase> {
   const close = (): Promise<void> => rm(path, { force: true });
   const checked = async function* (pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -31,8 +37,11 @@ export async function packBase(
     }
   };
   try {
-    await writeScratchFile(path, checked(gzipped(withHash(exported))));
-    return { path, sizeBytes: (await stat(path)).size, isPacked: true, close };
+    if (!isCompressed && (await freeBytes()) < exported.totalBytes)
+      throw new EtcdError('noSpaceForSnapshot');
+    const pieces = withHash(exported);
+    await writeScratchFile(path, checked(isCompressed ? gzipped(pieces) : pieces));
+    return { path, sizeBytes: (await stat(path)).size, close };
   } catch (error) {
     await close();
     throw error;

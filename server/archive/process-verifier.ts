@@ -11,9 +11,9 @@ import { makeDirectories } from '../../lib/process/durable-files.ts';
 import { collectNow } from '../../lib/process/garbage.ts';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
-import { EXPORT_POLL_MS } from '../storage/limits.ts';
 import type { BaseVerifier } from './base-keeper.ts';
 import {
+  ROOM_POLL_MS,
   VERIFY_MEMORY_BYTES_MIN,
   VERIFY_MEMORY_POLL_MS,
   VERIFY_MS_MAX,
@@ -106,7 +106,7 @@ export class ProcessVerifier implements BaseVerifier {
         lowerPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
       child.send(order);
     });
-    const poll = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_POLL_MS);
+    const poll = setInterval(() => void this.#checkDisk(0).catch(fail), ROOM_POLL_MS);
     const watch = setInterval(
       () => void this.#watchMemory(child).catch(fail),
       VERIFY_MEMORY_POLL_MS,

@@ -3,8 +3,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../../lib/base/assert.ts';
+import { writeScratchFile } from '../../lib/process/durable-files.ts';
 import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
-import { exportSnapshot } from '../storage/rocks/snapshots/snapshot-file.ts';
+import { SnapshotReader } from '../storage/rocks/snapshots/snapshot-thread.ts';
 import type { ReplayTarget } from './find-replay.ts';
 import type { Digest } from './records.ts';
 import type { Replay } from './replay.ts';
@@ -43,15 +44,13 @@ export function onDisk(options: BaseRestore): ReplaySource<RocksBackend> {
   return { ...options, withBase: (found, use) => withRestoredBase(options, found, use) };
 }
 
-/**
- * Returns the HashKV of the saved data. Hash and export both read every record, so they run in
- * parallel.
- */
+/** Returns the HashKV of the saved data. */
 async function saveDatabase(replay: Replay, backend: RocksBackend, file: string): Promise<Digest> {
   let digest: Digest | undefined;
   const onView = (): void => {
     digest = replay.digest();
   };
-  await exportSnapshot(backend, file, { durable: false, onView });
+  const reader = await SnapshotReader.open({ store: backend, onView }, false);
+  await writeScratchFile(file, reader.chunks()).finally(() => reader.close());
   return must(digest, 'a snapshot that was written had a view');
 }

@@ -59,7 +59,7 @@ export function storeRoom({ liveGeneration }: RocksBackend, space: DiskSpace): R
 }
 
 /**
- * The free space that exports, checkpoints and other optional files may take. They leave the log's
+ * The free space that bases, checkpoints and other optional files may take. They leave the log's
  * reserve, and on top of it that of a `guarded` store, so that they never make a member short.
  */
 export async function scratchBytes(directory: string, guarded?: RocksBackend): Promise<number> {

@@ -3,9 +3,8 @@
 import { SEGMENT_SIZE_BYTES } from './wal/limits.ts';
 
 /**
- * Concurrent client exports, from first byte written to last byte sent. Each may be a file as large
- * as the database. This allows a backup, an inspection and a test copy; more would only compete for
- * the disk.
+ * Concurrent client exports, each with a thread and a view of the store. This allows a backup, an
+ * inspection and a test copy; more would only compete for the disk.
  */
 export const CLIENT_EXPORTS_MAX = 4;
 
@@ -20,13 +19,6 @@ export const PEER_EXPORTS_MAX = 4;
 
 /** Queued peer exports. The transport has at most 16 in flight. */
 export const PEER_EXPORTS_WAITING_MAX = 16;
-
-/**
- * Interval between free-space checks during an export. In pages, 1 KB records take 1.3 times their
- * size and records just over half a page twice, and there are other writers too. A thread writes 20
- * MB in this time.
- */
-export const EXPORT_POLL_MS = 100;
 
 /**
  * Bytes of an export that are read at once: worth a turn of the event loop, and little enough for

@@ -1,30 +1,25 @@
-// Exports the database for sending. A large one is streamed from a thread. Otherwise, if there is
-// disk space, it is written to a temporary file, which is deleted once read or abandoned.
-// Concurrency is limited, and all exports end before the server stops.
+// Exports the database for sending, as a stream or as the store's own files. Concurrency is
+// limited, and all exports end before the server stops.
 
-import { open, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { once } from 'node:events';
+import { dirname } from 'node:path';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
 import { PlaceQueue } from '../../lib/base/semaphore.ts';
 import { diskSpaceOf } from '../../lib/process/disk-space.ts';
-import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
-import { scratchBytes, storeRoom } from './disk-room.ts';
+import { storeRoom } from './disk-room.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,
   EXPORT_PIECE_BYTES,
-  EXPORT_POLL_MS,
   LINKED_STORE_BYTES_MIN,
   PEER_EXPORTS_MAX,
   PEER_EXPORTS_WAITING_MAX,
 } from './limits.ts';
-import { isWorthThread, streamThreadsMax } from './rocks/bulk/store-thread.ts';
+import { streamThreadsMax } from './rocks/bulk/store-thread.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
-import { exportSnapshot } from './rocks/snapshots/snapshot-file.ts';
 import { SnapshotReader } from './rocks/snapshots/snapshot-thread.ts';
 
 /** An export that is ready to be read. */
@@ -38,25 +33,19 @@ export interface SnapshotBytes {
   read(sizeBytes: number): Promise<Uint8Array>;
   /** All bytes in chunks, with backpressure. Each is valid until the next is requested. */
   chunks(): AsyncIterable<Uint8Array>;
-  /** The SHA-256 of all that was read, where a thread computes it. */
+  /** The SHA-256 of all that was read, where the export computes it. */
   readonly digest?: (() => Promise<Uint8Array>) | undefined;
-  /** Deletes the file and releases the export's slot. Safe to call twice. */
+  /** Releases the store's files and the export's slot. Safe to call twice. */
   close(): Promise<void>;
 }
 
-export interface ExportedSnapshot extends SnapshotBytes {
-  /** The file, until it is closed. */
-  readonly path: string;
-}
-
-/** A stream, or a file that `close` removes. */
 type ExportSource = Pick<SnapshotBytes, 'totalBytes' | 'read' | 'digest' | 'close'>;
 
 /** A requested export. */
-export interface OpeningExport<T = ExportedSnapshot> {
+export interface OpeningExport {
   /** Rejects with EtcdError if the export was refused or canceled, otherwise with the I/O error. */
-  readonly opened: Promise<T>;
-  /** Cancels the export at any stage and deletes its file. */
+  readonly opened: Promise<SnapshotBytes>;
+  /** Cancels the export at any stage. */
   abandon(): void;
 }
 
@@ -65,35 +54,21 @@ export type ExportLane = 'client' | 'peer';
 
 export interface SnapshotExportsDeps {
   readonly store: RocksBackend;
-  /** Holds the temporary files. Their names start with "tmp", so startup deletes any leftovers. */
-  readonly directory: string;
   readonly logger: Logger;
-  /** The free space that exports may take; see scratchBytes. */
-  readonly freeBytes?: ((directory: string) => Promise<number>) | undefined;
 }
 
-/** An export that is queued, being written or being sent. */
+/** An export that is queued, being opened or being sent. */
 interface LiveExport {
   readonly abort: AbortController;
   readonly whenOver: Promise<void>;
 }
 
-/** A file being written. */
-interface MakingExport {
-  readonly path: string;
-  readonly expectedBytes: number;
-}
-
-type SourceOpener = (path: string, abort: AbortController) => Promise<ExportSource>;
-
-let exportCount = 0;
+type SourceOpener = (abort: AbortController) => Promise<ExportSource>;
 
 export class SnapshotExports {
   readonly #deps: SnapshotExportsDeps;
-  readonly #freeBytes: (directory: string) => Promise<number>;
   readonly #lanes: Readonly<Record<ExportLane, PlaceQueue>>;
   readonly #live: Set<LiveExport> = new Set();
-  readonly #making: Set<MakingExport> = new Set();
   /** The exports that have captured the store's tables, and still read them. */
   readonly #reading: Set<AbortController> = new Set();
   #linked: readonly LinkedFiles[] = [];
@@ -101,7 +76,6 @@ export class SnapshotExports {
 
   constructor(deps: SnapshotExportsDeps) {
     this.#deps = deps;
-    this.#freeBytes = deps.freeBytes ?? scratchBytes;
     this.#lanes = {
       client: new PlaceQueue(
         Math.min(CLIENT_EXPORTS_MAX, streamThreadsMax()),
@@ -114,23 +88,15 @@ export class SnapshotExports {
     };
   }
 
-  /**
-   * Waits for a slot, writes the store to a temporary file and opens it. `onView` is called when
-   * the exported state is captured.
-   */
-  open(lane: ExportLane, onView: () => void = nothing): OpeningExport {
-    return this.#begin(lane, (path, abort) => this.#openFile(path, abort, onView));
-  }
-
-  /** The same for a reader that needs no file. */
-  stream(lane: ExportLane, onView: () => void = nothing): OpeningExport<SnapshotBytes> {
-    return this.#begin(lane, (path, abort) => this.#openStream(lane, path, abort, onView));
+  /** Waits for a slot, and opens a bbolt stream. `onView` is called when its state is captured. */
+  stream(lane: ExportLane, onView: () => void = nothing): OpeningExport {
+    return this.#begin(lane, (abort) => this.#openStream(lane, abort, onView));
   }
 
   /** The store's own files for a peer that takes them, or else the same as `stream`. */
-  files(onView: () => void): OpeningExport<SnapshotBytes> {
+  files(onView: () => void): OpeningExport {
     const { store, logger } = this.#deps;
-    return this.#begin('peer', async (path, abort) => {
+    return this.#begin('peer', async (abort) => {
       const failed = (error: unknown): undefined => {
         abort.signal.throwIfAborted();
         logger.info('cannot link the files of the store; sending a database instead', { error });
@@ -140,7 +106,7 @@ export class SnapshotExports {
         store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN && !isBlocked
           ? await LinkedFiles.open({ store, onView, signal: abort.signal }, logger).catch(failed)
           : undefined;
-      if (linked === undefined) return this.#openStream('peer', path, abort, onView);
+      if (linked === undefined) return this.#openStream('peer', abort, onView);
       this.#linked = [...this.#linked.filter(({ isClosed }) => !isClosed), linked];
       this.#reading.add(abort);
       return linked;
@@ -149,20 +115,14 @@ export class SnapshotExports {
 
   async #openStream(
     lane: ExportLane,
-    path: string,
     abort: AbortController,
     onView: () => void,
   ): Promise<ExportSource> {
-    const { store, directory } = this.#deps;
-    const sizeBytes = store.sizeInUseBytes();
-    // A stream needs no disk, so it is worth a thread where the file would be refused.
-    const fits = async (): Promise<boolean> => (await this.#freeBytes(directory)) >= sizeBytes;
+    const { store } = this.#deps;
+    const { signal } = abort;
+    if (store.hasOldLayout) await Promise.race([convert(store), once(signal, 'abort')]);
     this.#reading.add(abort);
-    const reader =
-      isWorthThread(sizeBytes) || !(await fits())
-        ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
-        : undefined;
-    return reader ?? this.#openFile(path, abort, onView);
+    return SnapshotReader.open({ store, onView, signal }, lane === 'client');
   }
 
   #begin(lane: ExportLane, openSource: SourceOpener): OpeningExport {
@@ -182,9 +142,9 @@ export class SnapshotExports {
 
   /** Whether the disk lacks the room for new tables beside those that an export reads. */
   async blocksRewrite(): Promise<boolean> {
-    const { store, directory } = this.#deps;
+    const { store } = this.#deps;
     if (!this.isReading) return false;
-    const room = storeRoom(store, await diskSpaceOf(directory));
+    const room = storeRoom(store, await diskSpaceOf(dirname(store.liveGeneration.path)));
     return room.freeBytes - room.reserveBytes < store.diskBytes();
   }
 
@@ -218,86 +178,28 @@ export class SnapshotExports {
   ): Promise<OpenExport> {
     const { signal } = abort;
     const release = await this.#lanes[lane].take(signal);
-    const path = join(this.#deps.directory, `tmp-snapshot-${process.pid}-${exportCount++}.db`);
     try {
       const startMs = performance.now();
-      const source = await openSource(path, abort);
+      signal.throwIfAborted();
+      const source = await openSource(abort);
       if (signal.aborted) await source.close();
       signal.throwIfAborted();
       const logged = withProgress(source, this.#deps.logger);
-      const exported = new OpenExport(path, logged, performance.now() - startMs, signal);
+      const exported = new OpenExport(logged, performance.now() - startMs, signal);
       void exported.whenClosed.then(release);
       return exported;
     } catch (error) {
-      await rm(path, { force: true }).catch(nothing);
       release();
       signal.throwIfAborted();
       throw error;
     }
   }
+}
 
-  async #openFile(path: string, abort: AbortController, onView: () => void): Promise<ExportSource> {
-    this.#reading.add(abort);
-    const totalBytes = await this.#make(path, abort, onView);
-    this.#reading.delete(abort);
-    const file = await open(path, 'r');
-    // Reused, because allocating megabytes of buffers triggers full collections in V8.
-    let piece = EMPTY_BYTES;
-    return {
-      totalBytes,
-      read: async (sizeBytes) => {
-        if (piece.length < sizeBytes) piece = new Uint8Array(sizeBytes);
-        return piece.subarray(0, (await file.read(piece, 0, sizeBytes)).bytesRead);
-      },
-      close: () => file.close().finally(() => rm(path, { force: true })),
-    };
-  }
-
-  /** Returns the size of the file. */
-  async #make(path: string, abort: AbortController, onView: () => void): Promise<number> {
-    const { store } = this.#deps;
-    const making: MakingExport = { path, expectedBytes: store.sizeInUseBytes() };
-    this.#making.add(making);
-    let poll: NodeJS.Timeout | undefined;
-    try {
-      await this.#checkRoom(making);
-      poll = setInterval(() => void this.#poll(making, abort), EXPORT_POLL_MS);
-      const inThread = isWorthThread(making.expectedBytes);
-      const options = { durable: false, inThread, onView, signal: abort.signal };
-      return (await exportSnapshot(store, path, options)).sizeBytes;
-    } finally {
-      clearInterval(poll);
-      this.#making.delete(making);
-    }
-  }
-
-  async #checkRoom(making: MakingExport): Promise<void> {
-    const { directory, logger } = this.#deps;
-    let neededBytes = making.expectedBytes;
-    for (const earlier of [...this.#making]) {
-      if (earlier === making) break;
-      neededBytes += await bytesToCome(earlier);
-    }
-    const freeBytes = await this.#freeBytes(directory);
-    if (freeBytes >= neededBytes) return;
-    logger.warn('refused a database snapshot: the disk is nearly full', {
-      'free-bytes': freeBytes,
-      'needed-bytes': neededBytes,
-    });
-    throw new EtcdError('noSpaceForSnapshot');
-  }
-
-  /** Cancels the newest export if the disk is about to fill, which may let older ones finish. */
-  async #poll(making: MakingExport, abort: AbortController): Promise<void> {
-    const { directory, logger } = this.#deps;
-    if ([...this.#making].at(-1) !== making) return;
-    const freeBytes = await this.#freeBytes(directory).catch(nothing);
-    if (freeBytes === undefined || freeBytes >= 0 || abort.signal.aborted) return;
-    logger.warn('canceled a database snapshot: the disk is nearly full', {
-      'free-bytes': freeBytes,
-    });
-    abort.abort(new EtcdError('noSpaceForSnapshot'));
-  }
+/** A stream is made of blocks, so a store of format 1 or 2 is converted first. */
+async function convert(store: RocksBackend): Promise<void> {
+  await store.replacer.whenChanged();
+  if (store.hasOldLayout) await store.garbage.remove();
 }
 
 function withProgress(source: ExportSource, logger: Logger): ExportSource {
@@ -318,35 +220,24 @@ function withProgress(source: ExportSource, logger: Logger): ExportSource {
   };
 }
 
-/** The file's expected remaining bytes. */
-async function bytesToCome({ path, expectedBytes }: MakingExport): Promise<number> {
-  const found = await stat(path).catch(nothing);
-  return Math.max(0, expectedBytes - (found?.size ?? 0));
-}
-
-class OpenExport implements ExportedSnapshot {
-  readonly path: string;
+class OpenExport implements SnapshotBytes {
   readonly totalBytes: number;
   readonly madeMs: number;
-  /** Resolves after cleanup. */
-  readonly whenClosed: Promise<void>;
   readonly digest: ExportSource['digest'];
   readonly #source: ExportSource;
   readonly #signal: AbortSignal;
-  #resolveClosed: () => void = nothing;
+  readonly #closed: PromiseWithResolvers<void> = Promise.withResolvers();
+  /** Resolves after cleanup. */
+  readonly whenClosed: Promise<void> = this.#closed.promise;
   #closing: Promise<void> | undefined = undefined;
 
   /** An abort closes the export, and later reads throw its reason. */
-  constructor(path: string, source: ExportSource, madeMs: number, signal: AbortSignal) {
+  constructor(source: ExportSource, madeMs: number, signal: AbortSignal) {
     this.totalBytes = source.totalBytes;
     this.digest = source.digest;
     this.madeMs = madeMs;
-    this.path = path;
     this.#source = source;
     this.#signal = signal;
-    this.whenClosed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     // Explicit callers of `close` still get the error.
     signal.addEventListener('abort', () => void this.close().catch(nothing), { once: true });
   }
@@ -368,7 +259,7 @@ class OpenExport implements ExportedSnapshot {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#source.close().finally(this.#resolveClosed);
+    this.#closing ??= this.#source.close().finally(this.#closed.resolve);
     return this.#closing;
   }
 }

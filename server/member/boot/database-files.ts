@@ -22,7 +22,6 @@ export function databaseFiles(
   store: RocksBackend,
   snapshots: SnapDirectory,
   logger: Logger,
-  freeBytes?: () => Promise<number>,
 ): Databases {
   const received = new ReceivedDatabases<IndexBuilder>(
     store,
@@ -43,8 +42,7 @@ export function databaseFiles(
     setTimeout(poll, RECEIVED_POLL_MS).unref();
   };
   return {
-    openExports: (exportLogger) =>
-      new SnapshotExports({ store, directory: snapshots.path, logger: exportLogger, freeBytes }),
+    openExports: (exportLogger) => new SnapshotExports({ store, logger: exportLogger }),
     receive: (body, index, mayRest, onSynced, builder) =>
       received
         .receive(body, index, mayRest, onSynced, builder)

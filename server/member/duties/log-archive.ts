@@ -155,20 +155,14 @@ async function openBase({ config, storage, exports, node, store }: Member): Prom
     // Avoid an unhandled rejection. The snapshot's consumer, if any, still sees the error.
     view.digest.catch(() => undefined);
   };
-  if (config.archive?.isCompressed === true) {
-    const { snap } = dataPaths(config.dataDir);
-    const freeBytes = (): Promise<number> => storage.spareBytes?.() ?? freeBytesOf(snap);
-    const streamed = await exports.stream('client', onView).opened;
-    const packed = await packBase(streamed, `${snap}/tmp-base.db.gz`, freeBytes);
-    return { ...must(view, 'an export has a view'), ...packed };
-  }
-  const exported = await exports.open('client', onView).opened;
-  return {
-    ...must(view, 'an export has a view'),
-    path: exported.path,
-    sizeBytes: exported.totalBytes,
-    close: () => exported.close(),
-  };
+  const { snap } = dataPaths(config.dataDir);
+  const packed = await packBase(await exports.stream('client', onView).opened, {
+    // A start deletes leftovers whose names begin with "tmp".
+    path: `${snap}/tmp-base.db`,
+    isCompressed: config.archive?.isCompressed === true,
+    freeBytes: () => storage.spareBytes?.() ?? freeBytesOf(snap),
+  });
+  return { ...must(view, 'an export has a view'), ...packed };
 }
 
 function digestOf(background: Member['node']['background'], revision: number): Promise<Digest> {

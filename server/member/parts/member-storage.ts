@@ -79,7 +79,7 @@ export interface StorageFiles {
   readonly snapshots: SnapDirectory;
 }
 
-export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'> &
+export type DatabaseExports = Pick<SnapshotExports, 'stream' | 'stop'> &
   Partial<
     Pick<SnapshotExports, 'files' | 'heldBytes' | 'cancelForSpace' | 'isReading' | 'blocksRewrite'>
   >;

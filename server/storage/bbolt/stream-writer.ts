@@ -56,7 +56,9 @@ export class BboltStreamWriter {
     this.#root = root;
     this.#tree = new TreeBuilder(rest, 0);
     this.#hash = plan.isHashed ? createHash('sha256') : undefined;
-    this.#rootPage = rest.pageCount + Math.ceil(plan.leafCount / BRANCH_CHILDREN_MIN) + DEPTH_MAX;
+    // The last page of each level may be nearly empty, and a tree has no more levels than leaves.
+    const levelsMax = Math.min(DEPTH_MAX, plan.leafCount + 1);
+    this.#rootPage = rest.pageCount + Math.ceil(plan.leafCount / BRANCH_CHILDREN_MIN) + levelsMax;
     this.totalBytes = (this.#rootPage + 1) * PAGE_BYTES;
   }
 

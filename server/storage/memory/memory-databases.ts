@@ -1,12 +1,12 @@
-// Converts between an in-memory store and bbolt snapshots, both sent and received. The bytes match
-// those of a disk-backed member.
+// Converts between an in-memory store and bbolt snapshots, both sent and received. Their content
+// matches that of a disk-backed member.
 import { must } from '../../../lib/base/assert.ts';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
 import { writeBboltFile } from '../bbolt/bbolt-writer.ts';
 import { EXPORT_PIECE_BYTES } from '../limits.ts';
 import { BUCKET_NAMES } from '../rocks/bulk/view.ts';
-import type { ExportedSnapshot, SnapshotExports } from '../snapshot-export.ts';
+import type { SnapshotBytes, SnapshotExports } from '../snapshot-export.ts';
 import { MemoryFile } from './memory-file.ts';
 import type { MemoryStore } from './memory-store.ts';
 
@@ -20,14 +20,9 @@ export class MemoryDatabases {
   }
 
   /** Abandoned exports are left to the garbage collector. */
-  openExports(): Pick<SnapshotExports, 'open' | 'stream' | 'stop'> {
-    const open: SnapshotExports['open'] = (_lane, onView) => ({
-      opened: this.#export(onView),
-      abandon: () => undefined,
-    });
+  openExports(): Pick<SnapshotExports, 'stream' | 'stop'> {
     return {
-      open,
-      stream: open,
+      stream: (_lane, onView) => ({ opened: this.#export(onView), abandon: () => undefined }),
       stop: () => Promise.resolve(),
     };
   }
@@ -48,7 +43,7 @@ export class MemoryDatabases {
     for (const known of this.#received.keys()) if (known <= index) this.#received.delete(known);
   }
 
-  async #export(onView: (() => void) | undefined): Promise<ExportedSnapshot> {
+  async #export(onView: (() => void) | undefined): Promise<SnapshotBytes> {
     await this.#store.whenCommitted();
     const startMs = performance.now();
     const view = this.#store.openView();
@@ -63,7 +58,7 @@ export class MemoryDatabases {
   }
 }
 
-function exportOf({ path, bytes }: MemoryFile, madeMs: number): ExportedSnapshot {
+function exportOf({ bytes }: MemoryFile, madeMs: number): SnapshotBytes {
   let rest = bytes;
   const read = async (sizeBytes: number): Promise<Uint8Array> => {
     const piece = rest.subarray(0, sizeBytes);
@@ -71,7 +66,6 @@ function exportOf({ path, bytes }: MemoryFile, madeMs: number): ExportedSnapshot
     return piece;
   };
   return {
-    path,
     totalBytes: bytes.length,
     madeMs,
     read,

@@ -89,7 +89,7 @@ export const FLUSH_POLL_MS = 5;
 
 /**
  * The longest the event loop waits for the snapshot thread to open its view (usually 0.1 ms). After
- * VIEW_GATE_TRIES attempts the snapshot is written on the event loop, in slices.
+ * VIEW_GATE_TRIES attempts the snapshot is made on the event loop, in slices.
  */
 export const VIEW_GATE_MS = 4;
 export const VIEW_GATE_TRIES = 20;

@@ -4,7 +4,6 @@
 import { must } from '../../../../lib/base/assert.ts';
 import type { SweepRule } from '../../../../lib/base/backend.ts';
 import type { Revision } from '../../../../lib/base/revision-key.ts';
-import { type BboltFile, writeBboltFile } from '../../bbolt/bbolt-writer.ts';
 import { LeafCounter } from '../../bbolt/stream-layout.ts';
 import { BboltStreamReader } from '../../bbolt/stream-reader.ts';
 import { BboltStreamWriter } from '../../bbolt/stream-writer.ts';
@@ -85,10 +84,6 @@ export class StoreTasks {
     else await view.close();
   }
 
-  exportFile({ file, durable }: { file: string; durable: boolean }): Promise<BboltFile> {
-    return writeBboltFile(file, must(this.#view, 'a view is open').buckets(), { durable });
-  }
-
   /** `entries`: the directory of the view. Returns the size of the database. */
   async beginExport({
     entries,
@@ -113,5 +108,9 @@ export class StoreTasks {
 
   exportDigest(): Uint8Array {
     return must(this.#writer, 'an export has begun').digest();
+  }
+
+  async closeView(): Promise<void> {
+    await this.#view?.close();
   }
 }

@@ -2,12 +2,14 @@
 // open meanwhile. Work that is too small to repay a thread runs on the event loop, in slices.
 
 import { Worker } from 'node:worker_threads';
+import type { Revision } from '../../../../lib/base/revision-key.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import type { Borrower } from '../generations/borrowers.ts';
 import type { Generation } from '../generations/generation.ts';
-import { THREAD_WORK_BYTES_MIN } from '../limits.ts';
+import { THREAD_WORK_BYTES_MIN, VIEW_GATE_MS } from '../limits.ts';
 import { StoreTasks } from './store-tasks.ts';
 import { threadScript } from './thread-script.ts';
+import { ViewGate } from './view-gate.ts';
 
 export type TaskName = keyof StoreTasks;
 type InputOf<N extends TaskName> = Parameters<StoreTasks[N]>[0];
@@ -33,11 +35,11 @@ export function limitStoreThreads(count: number): void {
   threadCountMax = count;
 }
 
-export function isThreadFree(): boolean {
+function isThreadFree(): boolean {
   return threadCount < Math.min(threadCountMax, processBudget()?.threadCount ?? Infinity);
 }
 
-/** A streamed snapshot always takes a thread, since it would need disk space without one. */
+/** A large snapshot always takes a thread, since its reads would block the event loop. */
 export function streamThreadsMax(): number {
   return threadCountMax + 1;
 }
@@ -108,6 +110,17 @@ export class StoreThread implements Borrower {
     return (await this.#run({ name, input }, transfer)) as OutputOf<N>;
   }
 
+  /** Fixes the view that an export reads, in this turn. False if the thread was late. */
+  openView(first: Revision): boolean {
+    const gate = new ViewGate();
+    const view = { gate: gate.buffer, first };
+    const runner = this.#runner;
+    const opening =
+      runner instanceof StoreTasks ? runner.openView(view) : this.call('openView', view);
+    opening.catch(() => this.close());
+    return gate.wait(VIEW_GATE_MS);
+  }
+
   close(): Promise<void> {
     this.#abort.abort(new Error('the store was closed while it was read'));
     return this.whenClosed;
@@ -152,7 +165,9 @@ export class StoreThread implements Borrower {
   async #stop(): Promise<void> {
     const error: string = this.#abort.signal.reason.message;
     for (const reply of this.#waiting.splice(0)) reply({ error });
-    if (this.#runner instanceof StoreTasks) await this.#running.catch(() => undefined);
-    else await this.#runner.terminate();
+    if (this.#runner instanceof StoreTasks) {
+      await this.#running.catch(() => undefined);
+      await this.#runner.closeView();
+    } else await this.#runner.terminate();
   }
 }

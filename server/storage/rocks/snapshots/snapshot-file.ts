@@ -1,5 +1,5 @@
-// Exports the store to a bbolt file, and imports a snapshot or another etcd's data. Both use
-// bounded memory and do not block the event loop while the store is in use.
+// Exports a stopped member's store of any format to a bbolt file, and imports a snapshot or another
+// etcd's data. Both use bounded memory, and an import does not block the event loop.
 
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
@@ -9,26 +9,18 @@ import { type BboltFile, writeBboltFile } from '../../bbolt/bbolt-writer.ts';
 import { STREAM_CHUNK_BYTES } from '../../bbolt/limits.ts';
 import { BboltStreamReader } from '../../bbolt/stream-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
-import { isThreadFree, StoreThread } from '../bulk/store-thread.ts';
+import { StoreThread } from '../bulk/store-thread.ts';
 import { buffersOf } from '../free-buffers.ts';
 import { paysFor } from '../generations/compression.ts';
 import type { Generation } from '../generations/generation.ts';
 import { CHUNKS_IN_FLIGHT, COMPRESSED_STORE_BYTES_MIN, SAMPLED_LEAVES } from '../limits.ts';
 import type { RocksBackend } from '../rocks-backend.ts';
-import { exportInThread } from './snapshot-thread.ts';
 
 export interface SnapshotOptions {
   /** False skips the fsync, for a file that is read once and deleted. */
   readonly durable?: boolean;
-  /**
-   * Called in the turn that fixes the snapshot's contents, so state read there (applied index,
-   * members) is consistent with it.
-   */
-  readonly onView?: () => void;
-  /** False writes the file on the event loop, in slices. */
-  readonly inThread?: boolean;
-  /** Aborts the export on any thread. The abort reason is then thrown. */
-  readonly signal?: AbortSignal;
+  /** The file is always written on the event loop. */
+  readonly inThread?: false;
 }
 
 /**
@@ -38,49 +30,11 @@ export interface SnapshotOptions {
 export async function exportSnapshot(
   store: RocksBackend,
   file: string,
-  options: SnapshotOptions = {},
+  { durable = true }: SnapshotOptions = {},
 ): Promise<BboltFile> {
-  const { durable = true, onView = nothing, signal } = options;
-  signal?.throwIfAborted();
-  try {
-    if (options.inThread !== false && isThreadFree()) {
-      const written = await exportInThread({ store, file, durable, onView, signal });
-      if (written !== undefined) return written;
-      // An abort may be the reason that no thread was used.
-      signal?.throwIfAborted();
-    }
-    return await exportHere(store, file, { durable, onView, signal });
-  } catch (error) {
-    signal?.throwIfAborted();
-    throw error;
-  }
-}
-
-interface HereOptions {
-  readonly durable: boolean;
-  readonly onView: () => void;
-  readonly signal: AbortSignal | undefined;
-}
-
-/** Exports on the event loop. */
-async function exportHere(
-  store: RocksBackend,
-  file: string,
-  { durable, onView, signal }: HereOptions,
-): Promise<BboltFile> {
-  await store.whenCommitted(signal);
-  signal?.throwIfAborted();
+  await store.whenCommitted();
   const view = store.openView();
-  // Closing the view makes the writer's next read throw.
-  const letGo = (): void => void view.close();
-  signal?.addEventListener('abort', letGo);
-  try {
-    onView();
-    return await writeBboltFile(file, view.buckets(), { durable });
-  } finally {
-    signal?.removeEventListener('abort', letGo);
-    await view.close();
-  }
+  return writeBboltFile(file, view.buckets(), { durable }).finally(() => view.close());
 }
 
 /**
@@ -150,7 +104,7 @@ export async function importStream(
         if (usedBytes + part.length < STREAM_CHUNK_BYTES) continue;
         const taken = send(chunk);
         // It is awaited later.
-        taken.catch(nothing);
+        taken.catch(() => undefined);
         const spare = sent.push(taken) < CHUNKS_IN_FLIGHT ? undefined : await sent.shift();
         chunk = spare ?? new Uint8Array(STREAM_CHUNK_BYTES);
       }
@@ -161,8 +115,4 @@ export async function importStream(
   } finally {
     await thread.close();
   }
-}
-
-function nothing(): void {
-  // For callers that do not ask when the content is fixed.
 }

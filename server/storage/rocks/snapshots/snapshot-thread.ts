@@ -1,38 +1,25 @@
-// Exports a snapshot in a thread: to a file, or as a stream that needs no room on the disk.
+// Exports a snapshot as a stream, which needs no room on the disk. A thread reads a large store.
 
 import { must } from '../../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
+import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
-import type { BboltFile } from '../../bbolt/bbolt-writer.ts';
-import { StoreThread } from '../bulk/store-thread.ts';
-import { ViewGate } from '../bulk/view-gate.ts';
+import { isWorthThread, StoreThread } from '../bulk/store-thread.ts';
 import { SnapshotExportError } from '../errors.ts';
 import { buffersOf } from '../free-buffers.ts';
-import { CHUNKS_IN_FLIGHT, VIEW_GATE_MS, VIEW_GATE_TRIES } from '../limits.ts';
+import { CHUNKS_IN_FLIGHT, VIEW_GATE_TRIES } from '../limits.ts';
 import type { RocksBackend } from '../rocks-backend.ts';
 
 export interface ViewOptions {
   readonly store: RocksBackend;
-  /** Aborting terminates the thread, so the export is skipped or fails. */
+  /** An abort ends the export, at any moment. */
   readonly signal?: AbortSignal | undefined;
   /** Called in the turn in which the snapshot's content is fixed. */
   onView(): void;
 }
 
-/** Returns undefined, without exporting or calling `onView`, if no thread is available. */
-export async function exportInThread(
-  options: ViewOptions & { readonly file: string; readonly durable: boolean },
-): Promise<BboltFile | undefined> {
-  const thread = await startWithView(options);
-  const { file, durable } = options;
-  return thread
-    ?.call('exportFile', { file, durable })
-    .catch(fail)
-    .finally(() => thread.close());
-}
-
-/** The bytes of a snapshot, which a thread produces a little ahead of their reader. */
+/** The bytes of a snapshot, which are produced a little ahead of their reader. */
 export class SnapshotReader {
   readonly totalBytes: number;
   readonly #thread: StoreThread;
@@ -46,17 +33,20 @@ export class SnapshotReader {
     while (this.#chunks.length < CHUNKS_IN_FLIGHT) this.#ask();
   }
 
-  /** Undefined as for exportInThread, and for a store of an older format. */
-  static async open(options: ViewOptions, isHashed: boolean): Promise<SnapshotReader | undefined> {
-    const { blockDirectory } = options.store;
-    if (blockDirectory === undefined) return undefined;
+  /** The store must have the current layout. */
+  static async open(options: ViewOptions, isHashed: boolean): Promise<SnapshotReader> {
+    const { store, signal } = options;
     let entries = EMPTY_BYTES;
     const onView = (): void => {
-      entries = blockDirectory.toBytes();
+      entries = must(store.blockDirectory, 'an exported store has blocks').toBytes();
       options.onView();
     };
-    const thread = await startWithView({ ...options, onView });
-    if (thread === undefined) return undefined;
+    let thread = await startWithView(
+      { store, signal, onView },
+      isWorthThread(store.sizeInUseBytes()),
+    );
+    // On the event loop that fails only if the store is replaced at that moment.
+    while (thread === undefined) thread = await startWithView({ store, signal, onView }, false);
     try {
       const totalBytes = await thread.call(
         'beginExport',
@@ -84,6 +74,16 @@ export class SnapshotReader {
     return piece;
   }
 
+  /** The rest of the bytes. The pieces are copies, which the caller may keep. */
+  async *chunks(): AsyncGenerator<Uint8Array> {
+    for (;;) {
+      const piece = await this.read(Infinity);
+      if (piece.length === 0) return;
+      noteBuffers(piece.length);
+      yield new Uint8Array(piece);
+    }
+  }
+
   /** The SHA-256 of all bytes, once they are read. */
   digest(): Promise<Uint8Array> {
     return this.#thread.call('exportDigest', undefined).catch(fail);
@@ -103,25 +103,26 @@ export class SnapshotReader {
   }
 }
 
-async function startWithView(options: ViewOptions): Promise<StoreThread | undefined> {
+/** Undefined if the thread did not start or was always late, or the store was replaced. */
+async function startWithView(
+  options: ViewOptions,
+  inThread: boolean,
+): Promise<StoreThread | undefined> {
   const { store, signal } = options;
+  signal?.throwIfAborted();
   const generation = store.liveGeneration;
-  const thread = new StoreThread(generation, generation, true);
+  const thread = new StoreThread(generation, generation, inThread);
   const close = (): void => void thread.close();
   signal?.addEventListener('abort', close);
   void thread.whenClosed.then(() => signal?.removeEventListener('abort', close));
-  await thread.call('ping', undefined).catch(close);
   for (let tries = 0; tries < VIEW_GATE_TRIES && !thread.isClosed; tries++) {
+    await thread.call('ping', undefined).catch(close);
     await store.whenCommitted(signal);
-    if (signal?.aborted === true || thread.isClosed || store.liveGeneration !== generation) break;
-    const gate = new ViewGate();
-    const view = { gate: gate.buffer, first: store.firstRevision() };
-    const replied = thread.call('openView', view).catch(close);
-    if (gate.wait(VIEW_GATE_MS)) {
+    if (thread.isClosed || store.liveGeneration !== generation) break;
+    if (thread.openView(store.firstRevision())) {
       options.onView();
       return thread;
     }
-    await replied;
   }
   await thread.close();
   return undefined;

@@ -98,7 +98,7 @@ describe.skipIf(!hasStrace)('installing a received database (needs strace)', () 
       store.putRevision(main, 0, false, new Uint8Array(500).fill(main));
       store.commit();
     }
-    await exportSnapshot(store, source, { inThread: false });
+    await exportSnapshot(store, source);
     const [snap, rocks] = [path.join(root, 'snap'), path.join(root, 'rocks')];
     mkdirSync(snap);
     const received = path.join(snap, '0000000000000007.snap.db');

@@ -6,6 +6,7 @@
 import { execFile } from 'node:child_process';
 import { access, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { META_BUCKETS } from '../../../../lib/base/backend.ts';
@@ -48,17 +49,15 @@ describe('snapshots', () => {
     const file = path.join(await temporaryDirectory(), 'db');
     const store = await filledStore(20_000);
     const before = contentOf(store);
-    let exported: Promise<{ readonly pairCount: number }> | undefined;
-    await new Promise<void>((onView) => {
-      exported = exportSnapshot(store, file, { inThread: false, onView });
-    });
+    const exported = exportSnapshot(store, file);
+    await setImmediate();
     for (let main = 20_000; main < 20_100; main++) {
       store.putRevision(main, 0, false, utf8Bytes('later'));
       store.deleteRevision(main - 19_990, 0, false);
       store.delete('lease', utf8Bytes('lease 1'));
       store.commit();
     }
-    expect((await exported)?.pairCount).toBe(before.length);
+    expect((await exported).pairCount).toBe(before.length);
 
     const directory = await temporaryDirectory();
     const other = await openStore(directory);

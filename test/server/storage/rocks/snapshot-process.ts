@@ -1,21 +1,23 @@
 // The process of snapshot-thread.slow.test.ts: there the sources can be loaded by threads too,
 // which the test runner cannot offer. It does what its argument says and prints one line of JSON.
 
-import { readdirSync, readlinkSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { writeOut } from '../../../../lib/process/output.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
-import { exportSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
-import { exportInThread } from '../../../../server/storage/rocks/snapshots/snapshot-thread.ts';
+import {
+  SnapshotReader,
+  type ViewOptions,
+} from '../../../../server/storage/rocks/snapshots/snapshot-thread.ts';
 
-const [, , directory = '', file = '', mode = ''] = process.argv;
+const [, , directory = '', file = '', mode = '', valueBytes = ''] = process.argv;
 const store = await RocksBackend.open({ directory, logger: SILENT_LOGGER });
 let main = 1;
 
 function write(): void {
   main += 1;
-  store.putRevision(main, 0, false, new Uint8Array(100).fill(main));
+  store.putRevision(main, 0, false, new Uint8Array(Number(valueBytes)).fill(main));
   if (main > 5000) store.deleteRevision(main - 4000, 0, false);
   store.put('meta', Buffer.from('counter'), Buffer.from(String(main)));
 }
@@ -28,6 +30,8 @@ while (main < 10_000) {
 let isRunning = true;
 let viewMain = 0;
 let turns = 0;
+let threadCount = 0;
+process.on('worker', () => threadCount++);
 let defragmenting: Promise<void> | undefined;
 
 async function writeMeanwhile(): Promise<void> {
@@ -41,21 +45,21 @@ async function writeMeanwhile(): Promise<void> {
   }
 }
 
+async function save(options: ViewOptions): Promise<void> {
+  const reader = await SnapshotReader.open(options, false);
+  await writeFile(file, reader.chunks()).finally(() => reader.close());
+}
+
 async function run(): Promise<object> {
-  for (;;) {
-    const written = await exportInThread({
-      store,
-      file,
-      durable: true,
-      onView: () => {
-        viewMain = main;
-        if (mode === 'close') void store.close();
-        if (mode === 'defragment') defragmenting = store.rewrite();
-      },
-    });
-    // The event loop waits some milliseconds for the thread, which a busy machine may exceed.
-    if (written !== undefined) return { ...written, viewMain };
-  }
+  await save({
+    store,
+    onView: () => {
+      viewMain = main;
+      if (mode === 'close') void store.close();
+      if (mode === 'defragment') defragmenting = store.rewrite();
+    },
+  });
+  return { viewMain };
 }
 
 /** An abort while the thread starts, or once it writes. */
@@ -66,28 +70,14 @@ async function runAborted(): Promise<object> {
     viewMain = main;
     if (mode === 'abort') end();
   };
-  const written = exportSnapshot(store, file, { onView, signal: abort.signal });
+  const written = save({ store, onView, signal: abort.signal });
   if (mode === 'abortEarly') end();
   const error = await written.then(
     () => undefined,
     (cause: unknown) => String(cause),
   );
-  return { error, viewMain, isFileOpen: isOpen(file) };
-}
-
-/** Whether this process has a file open, removed or not, where the system tells. */
-function isOpen(path: string): boolean {
-  if (process.platform !== 'linux') return false;
-  return readdirSync('/proc/self/fd').some((name) => targetOf(name).startsWith(path));
-}
-
-function targetOf(descriptor: string): string {
-  try {
-    return readlinkSync(`/proc/self/fd/${descriptor}`);
-  } catch {
-    // The one that the list itself was read through.
-    return '';
-  }
+  await setImmediate();
+  return { error, viewMain, openReadCount: store.openReadCount() };
 }
 
 const writer = mode === 'close' ? undefined : writeMeanwhile();
@@ -98,4 +88,4 @@ isRunning = false;
 await writer;
 await defragmenting;
 await store.close();
-writeOut(`${JSON.stringify({ ...result, turns })}\n`);
+writeOut(`${JSON.stringify({ ...result, turns, threadCount })}\n`);

@@ -198,7 +198,7 @@ class Model {
   async transfer() {
     await this.settle();
     const file = path.join(await temporaryDirectory(), 'snapshot.db');
-    await exportSnapshot(this.rocks, file, { inThread: false, durable: false });
+    await exportSnapshot(this.rocks, file, { durable: false });
     await importSnapshot(this.rocks, file);
     this.stores = [restored(this.rocks), restored(this.memory)];
   }

@@ -3,10 +3,13 @@
 // after the switch. A failure means that an upgrade can lose data.
 
 import { spawnSync } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { upgradeStore } from '../../../../server/member/boot/store-upgrade.ts';
+import { importSnapshot } from '../../../../server/storage/rocks/snapshots/snapshot-file.ts';
+import { SnapshotExports } from '../../../../server/storage/snapshot-export.ts';
 import { checkCommits } from './long-run.ts';
 import { createOldStore } from './old-layout.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
@@ -35,4 +38,17 @@ it('stays in the old layout, with a warning, until the disk has room', async () 
   await upgradeStore(store, logger, async () => 200e6);
   expect([store.hasOldLayout, store.getRevision(2, 0)[0]]).toEqual([false, 7]);
   expect(warnings).toEqual([expect.stringMatching(/needs \d+ bytes of free disk space/)]);
+});
+
+it('is converted for its first export', async () => {
+  const [directory, file] = [await temporaryDirectory(), `${await temporaryDirectory()}/db`];
+  await createOldStore(directory, Uint8Array.of(7));
+  const store = await openStore(directory);
+  const exports = new SnapshotExports({ store, logger: SILENT_LOGGER });
+  const exported = await exports.stream('client').opened;
+  for await (const chunk of exported.chunks()) appendFileSync(file, chunk);
+  await exported.close();
+  const restored = await openStore();
+  await importSnapshot(restored, file);
+  expect([store.hasOldLayout, restored.getRevision(2, 0)[0]]).toEqual([false, 7]);
 });
