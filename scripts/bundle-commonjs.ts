@@ -2,7 +2,7 @@
 // synchronously takes far less time and memory than loading hundreds of modules.
 
 import { resolve } from 'node:path';
-import { build, type Plugin, type RolldownOutput } from 'rolldown';
+import { build, type RolldownOutput } from 'rolldown';
 import { PLAIN_EXPORTS } from './plain-exports.ts';
 
 /** Sources by the name of their bundled file. */
@@ -57,7 +57,6 @@ export interface BundleSettings {
   readonly external?: readonly RegExp[];
   /** The pattern for the names of shared files. */
   readonly chunkFileNames?: string;
-  readonly plugins?: readonly Plugin[];
 }
 
 export function bundleCommonJs(
@@ -68,7 +67,6 @@ export function bundleCommonJs(
     minify,
     external = [],
     chunkFileNames = '[name]-[hash].cjs',
-    plugins = [],
   }: BundleSettings,
 ): Promise<RolldownOutput> {
   return build({
@@ -76,7 +74,7 @@ export function bundleCommonJs(
     cwd: root,
     platform: 'node',
     external: [...EXTERNAL, ...external],
-    plugins: [PLAIN_EXPORTS, ...plugins],
+    plugins: [PLAIN_EXPORTS],
     transform: { target: 'node26' },
     output: {
       dir: directory,

@@ -2,7 +2,6 @@
 // modules re-export it, so `import` and `require` return the same classes.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Plugin } from 'rolldown';
 import {
   ADDON_ENTRY,
   bundleCommonJs,
@@ -21,18 +20,6 @@ const ENTRIES = {
   ...Object.fromEntries(PUBLIC_MODULES.map(({ name, path }) => [name, `${path}.ts`])),
   ...TOOL_ENTRIES,
   'remote-main': 'server/testing/remote-main.ts',
-};
-
-/**
- * The index of grpc-js loads its server, which the package neither uses nor exports, and balancers
- * that need load reports or many servers on one channel. Our channels have one member each.
- */
-const UNUSED_GRPC =
-  /@grpc\/grpc-js\/build\/src\/(?:server(?:-interceptors|-call|-credentials)?|orca|load-balancer-(?:outlier-detection|weighted-round-robin))\.js$/;
-
-const WITHOUT_UNUSED_GRPC: Plugin = {
-  name: 'without-unused-grpc',
-  load: (path) => (UNUSED_GRPC.test(path) ? 'module.exports = { setup() {} };' : null),
 };
 
 const KUBERNETES_CHECK = `try {
@@ -72,7 +59,6 @@ export async function writeCode(directory: string): Promise<readonly string[]> {
     external: [PEERS, UNBUNDLED],
     // The files name each other over a thousand times. Stack traces still name the functions.
     chunkFileNames: '[hash:7].cjs',
-    plugins: [WITHOUT_UNUSED_GRPC],
   });
   const chunks = output.filter((file) => file.type === 'chunk');
   for (const { isEntry, name, exports } of chunks) {

@@ -29,7 +29,6 @@ export async function writeTypes(directory: string): Promise<void> {
     dir: directory,
     entryFileNames: '[name].d.cts',
     chunkFileNames: 'types-[hash].d.cts',
-    plugins: [{ name: 'tabs', renderChunk: indentWithTabs }],
   });
   for (const { name } of PUBLIC_MODULES) {
     writeFileSync(join(directory, `${name}.d.mts`), `export * from './${name}.cjs';\n`);
@@ -41,11 +40,4 @@ function withoutProtoLoader(code: string): string {
   return code.replace(/^import type \{ (.*) \} from '@grpc\/proto-loader';/gm, (_, names: string) =>
     names.replace(/(\w+),?/g, 'type $1<_A = 0, _B = 0, _C = 0, _D = 0> = unknown;'),
   );
-}
-
-/** tsc's indentation would be an eighth of the declarations. Editors ignore that of comments. */
-function indentWithTabs(code: string): string {
-  return code
-    .replace(/^ +\*/gm, '*')
-    .replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 }

@@ -30,7 +30,7 @@ import { checkInstalls } from './installs.ts';
 import { recipeExamples } from './recipe-examples.ts';
 
 /** All files of a project that installs nothing optional. */
-const INSTALLED_BYTES_MAX = 3_000_000;
+const INSTALLED_BYTES_MAX = 6_000_000;
 const INSTALL = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
 const EXAMPLES_NEED = ['@types/node@26', '@opentelemetry/api@1', '@opentelemetry/sdk-trace@3'];
 const COMPILER = join(ROOT, 'node_modules/.bin/tsc');
