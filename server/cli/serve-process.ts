@@ -53,8 +53,9 @@ export async function serve(
   await checkListeners(config);
   for (const problem of await checkCertificates(config)) logger.warn(problem);
   await checkStart(config, logger);
+  const complete = await withSelfSigned(config, logger);
   const manager = connectServiceManager(process.env, ALIGNED_SCHEDULER, logger);
-  const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
+  const running: RunningServer = new RunningServer(complete, logging, {
     ...realHost(),
     restart: restartProcess,
     openStorage,

@@ -62,8 +62,8 @@ export async function startServer(options: ServerOptions = {}): Promise<EtcdServ
   await checkListeners(given);
   if (storage === 'disk')
     await (await import('../member/check-start.ts')).checkStart(given, logger);
+  const config = await withSelfSigned(given, logger);
   signal?.throwIfAborted();
-  const config = withSelfSigned(given, logger);
   const member = new EmbeddedMember({ config, logger, disk, expiryClock: SYSTEM_CLOCK });
   const stop = (): Promise<void> => member.stop();
   const cancel = (): void => void stop();

@@ -11,7 +11,6 @@ import {
   replaceFileSync,
 } from '../../lib/process/durable-files.ts';
 import type { EndpointUrl, ServerConfig, TlsConfig } from '../config/config.ts';
-import { createSelfSigned } from '../listen/self-signed.ts';
 import { StartError } from './start-error.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -19,13 +18,13 @@ const DAYS_PER_YEAR = 365;
 const DIRECTORY_MODE = 0o700;
 
 /** Returns the configuration with the paths of the generated or existing certificates. */
-export function withSelfSigned(config: ServerConfig, logger: Logger): ServerConfig {
-  const make = (side: 'client' | 'peer', tls: TlsConfig, urls: readonly EndpointUrl[]): TlsConfig =>
+export async function withSelfSigned(config: ServerConfig, logger: Logger): Promise<ServerConfig> {
+  const make = (side: 'client' | 'peer', tls: TlsConfig, urls: readonly EndpointUrl[]) =>
     selfSigned(config, { side, tls, urls, logger });
   return {
     ...config,
-    clientTls: make('client', config.clientTls, config.listenClientUrls),
-    peerTls: make('peer', config.peerTls, config.listenPeerUrls),
+    clientTls: await make('client', config.clientTls, config.listenClientUrls),
+    peerTls: await make('peer', config.peerTls, config.listenPeerUrls),
   };
 }
 
@@ -36,13 +35,16 @@ interface Side {
   readonly logger: Logger;
 }
 
-function selfSigned(config: ServerConfig, { side, tls, urls, logger }: Side): TlsConfig {
+async function selfSigned(
+  config: ServerConfig,
+  { side, tls, urls, logger }: Side,
+): Promise<TlsConfig> {
   if (!tls.auto) return tls;
   if (tls.certFile !== '') {
     logger.warn(`ignoring ${side} auto TLS since certs given`);
     return { ...tls, auto: false };
   }
-  const files = keepSelfSigned({
+  const files = await keepSelfSigned({
     directory: join(config.dataDir, 'fixtures', side),
     hosts: urls.map((url) => url.host),
     validityYears: config.selfSignedCertValidityYears,
@@ -63,10 +65,9 @@ export interface SelfSignedOptions {
 }
 
 /** Returns the certificate in a directory, creating it if missing. Throws StartError. */
-export function keepSelfSigned(options: SelfSignedOptions): {
-  readonly certFile: string;
-  readonly keyFile: string;
-} {
+export async function keepSelfSigned(
+  options: SelfSignedOptions,
+): Promise<Pick<TlsConfig, 'certFile' | 'keyFile'>> {
   const { directory, validityYears, side, logger } = options;
   const certFile = join(directory, 'cert.pem');
   const keyFile = join(directory, 'key.pem');
@@ -74,6 +75,7 @@ export function keepSelfSigned(options: SelfSignedOptions): {
   const notBefore = new Date();
   const notAfter = new Date(notBefore.getTime() + validityYears * DAYS_PER_YEAR * DAY_MS);
   const hosts = [...new Set(options.hosts)].filter((host) => host !== '');
+  const { createSelfSigned } = await import('../listen/self-signed.ts');
   const made = createSelfSigned({ hosts, notBefore, notAfter });
   try {
     makeDirectoriesSync(directory, DIRECTORY_MODE);

@@ -35,7 +35,7 @@ async function startGrpcProxy({ values, logging }: ProxyContext): Promise<void> 
   const { host } = splitHostPort(address) ?? {};
   if (host === undefined)
     throw new CommandFailure(`listen tcp: address ${address}: missing port in address`);
-  const servingTls = tlsTowardsClients(values, host, logger);
+  const servingTls = await tlsTowardsClients(values, host, logger);
   const tls = tlsTowardsMembers(values, logger);
   const client = createClient(values, await endpointsOf(values, logger), tls);
   const { grpc, http, registration, leasing } = createGrpcProxy({

@@ -31,11 +31,11 @@ export function tlsTowardsMembers(values: FlagValues, logger: Logger): TlsOption
 }
 
 /** Undefined for clients without TLS. Throws ConfigError. */
-export function tlsTowardsClients(
+export async function tlsTowardsClients(
   values: FlagValues,
   host: string,
   logger: Logger,
-): ServingTls | undefined {
+): Promise<ServingTls | undefined> {
   const range = parseTlsRange(
     values.text('tls-min-version'),
     values.text('tls-max-version'),
@@ -57,7 +57,7 @@ export function tlsTowardsClients(
   const directory = join(values.text('data-dir'), 'fixtures', 'proxy');
   const files = isGiven
     ? given
-    : keepSelfSigned({ directory, hosts: [host], validityYears, side: 'proxy', logger });
+    : await keepSelfSigned({ directory, hosts: [host], validityYears, side: 'proxy', logger });
   return {
     ...range,
     ...files,
