@@ -24,27 +24,15 @@ export function goJsonStrings(texts: readonly string[]): string {
   return `[${texts.map(goJsonString).join(',')}]`;
 }
 
-/** Matches strings, and numbers outside strings, which JSON.parse might round. */
-const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/gs;
-const BIG = '\u0000integer ';
-
 /** JSON.parse that gives integers of 16 digits and more as bigint. Throws JsonFormatError. */
 export function parseJson(text: string): unknown {
-  const marked = text.replace(TOKEN, (token) =>
-    /^-?\d{16,}$/.test(token) ? `"\\u0000integer ${token}"` : token,
-  );
   try {
-    return JSON.parse(marked, (_key, value: unknown) =>
-      typeof value === 'string' && value.startsWith(BIG) ? toBigInt(value) : value,
+    return JSON.parse(text, (_key, value: unknown, { source = '' }: { source?: string } = {}) =>
+      /^-?\d{16,}$/.test(source) ? BigInt(source) : value,
     );
   } catch (cause) {
     throw new JsonFormatError(`not JSON: ${text.slice(0, 200)}`, { cause });
   }
-}
-
-function toBigInt(marked: string): bigint | string {
-  const digits = marked.slice(BIG.length);
-  return /^-?\d+$/.test(digits) ? BigInt(digits) : marked;
 }
 
 /** An object of a parsed text. Throws JsonFormatError. */

@@ -26,9 +26,6 @@ export interface CLibrary {
   getsockname(fd: number, address: Uint8Array, addressLength: Uint32Array): number;
   getpeername(fd: number, address: Uint8Array, addressLength: Uint32Array): number;
   shutdown(fd: number, how: number): number;
-  statvfs(path: string, fields: BigUint64Array): number;
-  /** The same on the thread pool. */
-  statvfsLater(path: string, fields: BigUint64Array, done: () => void): void;
   fcntl(fd: number, command: number, value: number): number;
   /** The list ends with null. */
   execv(path: string, args: readonly (string | null)[]): number;
@@ -75,7 +72,6 @@ function loadLibrary(): CLibrary {
   if (process.platform !== 'linux') throw new Error('the C library is called on Linux only');
   const koffi = loadKoffi();
   const own = koffi.load(null);
-  const statvfs = own.func('int statvfs(const char *, uint64_t *)');
   let trim: ReturnType<typeof own.func> | undefined;
   let getdents: ReturnType<typeof own.func> | undefined;
   const findTrim = (): ReturnType<typeof own.func> => {
@@ -89,8 +85,6 @@ function loadLibrary(): CLibrary {
     getsockname: own.func('int getsockname(int, uint8_t *, uint32_t *)'),
     getpeername: own.func('int getpeername(int, uint8_t *, uint32_t *)'),
     shutdown: own.func('int shutdown(int, int)'),
-    statvfs,
-    statvfsLater: statvfs.async,
     fcntl: own.func('int fcntl(int, int, int)'),
     execv: own.func('int execv(const char *, const char **)'),
     exit: own.func('void _exit(int)'),

@@ -8,12 +8,6 @@ const VALUES: Uint8Array = new Uint8Array(256).fill(64);
 for (let i = 0; i < 64; i++) VALUES[STANDARD.charCodeAt(i)] = i;
 
 const PADDING = 0x3d;
-const DASH = 0x2d;
-const UNDERSCORE = 0x5f;
-const PLUS = 0x2b;
-const SLASH = 0x2f;
-const LINE_FEED = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
 
 /** Inputs of at least this length are encoded natively. For shorter ones the call costs more. */
 const NATIVE_BYTES_MIN = 24;
@@ -66,26 +60,15 @@ export function decodeBase64(
  * "_" selects the URL alphabet. Returns undefined for invalid base64.
  */
 export function decodeAnyBase64(text: string): Uint8Array | undefined {
-  const plain = Buffer.from(text, 'utf8');
-  const isPadded = plain.length % 4 === 0;
-  const isUrl = plain.includes(DASH) || plain.includes(UNDERSCORE);
-  let length = 0;
-  for (let i = 0; i < plain.length; i++) {
-    const byte = plain[i] as number;
-    if (byte === LINE_FEED || byte === CARRIAGE_RETURN) continue;
-    plain[length++] = isUrl ? fromUrlAlphabet(byte) : byte;
+  const digits = text.replaceAll(/[\r\n]/g, '');
+  const isPaddedWrongly = text.length % 4 === 0 ? digits.length % 4 !== 0 : digits.endsWith('=');
+  // The decoder would skip other white space too.
+  if (isPaddedWrongly || /\s/.test(digits)) return undefined;
+  try {
+    return Uint8Array.fromBase64(digits, { alphabet: /[-_]/.test(text) ? 'base64url' : 'base64' });
+  } catch {
+    return undefined;
   }
-  if (isPadded ? length % 4 !== 0 : plain[length - 1] === PADDING) return undefined;
-  const out = new Uint8Array(Math.ceil((length * 3) / 4) + 3);
-  const end = decodeBase64(plain, 0, length, out, 0);
-  return end === -1 ? undefined : out.subarray(0, end);
-}
-
-/** "+" and "/" are invalid in the URL alphabet. */
-function fromUrlAlphabet(byte: number): number {
-  if (byte === DASH) return PLUS;
-  if (byte === UNDERSCORE) return SLASH;
-  return byte === PLUS || byte === SLASH ? 0 : byte;
 }
 
 /** Encodes bytes[from..to). */

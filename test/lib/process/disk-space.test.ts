@@ -4,16 +4,21 @@ import { statfsSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import { diskSpaceOf, diskSpaceSync, spaceOf } from '../../../lib/process/disk-space.ts';
 
-const stats = vi.hoisted(() => ({ type: 0x1234, bsize: 1 << 20, blocks: 10, bavail: 3 }));
+const stats = vi.hoisted(() => ({
+  type: 0x1234,
+  bsize: 1 << 20,
+  frsize: 512,
+  blocks: 10,
+  bavail: 3,
+}));
 vi.mock('node:fs', async (original) => ({ ...(await original()), statfsSync: () => stats }));
 vi.mock('node:fs/promises', async (original) => ({
   ...(await original()),
   statfs: async () => stats,
 }));
 
-it.runIf(process.platform === 'linux')('ignores the transfer size of any file system', async () => {
-  const fragmentBytes = Number(execFileSync('stat', ['-f', '-c', '%S', '/']));
-  const space = { totalBytes: 10 * fragmentBytes, freeBytes: 3 * fragmentBytes };
+it('ignores the transfer size of any file system', async () => {
+  const space = { totalBytes: 10 * stats.frsize, freeBytes: 3 * stats.frsize };
   expect([diskSpaceSync('/'), await diskSpaceOf('/')]).toEqual([space, space]);
 });
 
@@ -21,12 +26,17 @@ it.each([
   ['FUSE', 0x65735546, 4096],
   ['Docker Desktop', 0x6a656a63, 4096],
   ['ZFS', 0x2fc12fc1, 1 << 20],
-])('assumes the usual unit of %s without the C library', (_, type, unitBytes) => {
-  expect(spaceOf({ ...statfsSync('/'), type }, 0).totalBytes).toBe(10 * unitBytes);
+])('assumes the usual unit of %s if none is reported', (_, type, unitBytes) => {
+  expect(spaceOf({ ...statfsSync('/'), type, frsize: 0 }).totalBytes).toBe(10 * unitBytes);
 });
 
 it('does not take a file system that reports no size for full', () => {
   const empty = { ...statfsSync('/'), blocks: 0, bavail: 0 };
-  expect(spaceOf(empty, 4096)).toEqual({ totalBytes: 0, freeBytes: Infinity });
-  expect(spaceOf({ ...empty, blocks: 10 }, 4096).freeBytes).toBe(0);
+  expect(spaceOf(empty)).toEqual({ totalBytes: 0, freeBytes: Infinity });
+  expect(spaceOf({ ...empty, blocks: 10 }).freeBytes).toBe(0);
+});
+
+it.runIf(process.platform === 'linux')('gets the unit from Node.js', async () => {
+  const real = await vi.importActual<typeof import('node:fs')>('node:fs');
+  expect(real.statfsSync('/').frsize).toBe(Number(execFileSync('stat', ['-f', '-c', '%S', '/'])));
 });
