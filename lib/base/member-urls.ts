@@ -40,9 +40,7 @@ export function splitInitialCluster(text: string): ReadonlyMap<string, readonly 
     if (part === '') continue;
     const separator = part.indexOf('=');
     const name = separator < 0 ? part : part.slice(0, separator);
-    const urls = urlsOf.get(name) ?? [];
-    urls.push(separator < 0 ? '' : part.slice(separator + 1));
-    urlsOf.set(name, urls);
+    urlsOf.getOrInsert(name, []).push(separator < 0 ? '' : part.slice(separator + 1));
   }
   return urlsOf;
 }

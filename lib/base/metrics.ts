@@ -130,11 +130,7 @@ export class MetricFamily {
 
   /** Creates the series at its first use. All series of a family have one class. */
   at<S extends Series>(labels: string, make: (labels: string) => S): S {
-    const known = this.series.get(labels);
-    if (known !== undefined) return known as S;
-    const series = make(labels);
-    this.series.set(labels, series);
-    return series;
+    return this.series.getOrInsertComputed(labels, make) as S;
   }
 
   print(): string {
@@ -196,11 +192,10 @@ export class MetricRegistry {
     labels: Labels,
     make: (labels: string) => S,
   ): S {
-    let family = this.#families.get(name);
-    if (family === undefined) {
-      family = new MetricFamily(name, kind, help);
-      this.#families.set(name, family);
-    }
+    const family = this.#families.getOrInsertComputed(
+      name,
+      () => new MetricFamily(name, kind, help),
+    );
     return family.at(printLabels(labels), make);
   }
 }

@@ -8,6 +8,7 @@ import { open, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { makeDirectories, move, remove } from '../process/durable-files.ts';
+import { hasCode } from '../process/files.ts';
 import {
   type Bucket,
   BucketError,
@@ -58,7 +59,7 @@ export class FolderBucket implements Bucket {
       const { size } = await stat(this.#pathOf(name));
       return size === 0 ? undefined : { name, sizeBytes: size };
     } catch (error) {
-      if (codeOf(error) === 'ENOENT') return undefined;
+      if (hasCode(error, 'ENOENT')) return undefined;
       throw error;
     }
   }
@@ -122,7 +123,7 @@ async function reserve(path: string, name: string): Promise<void> {
     const file = await open(path, 'wx', FILE_MODE);
     await file.close();
   } catch (cause) {
-    if (codeOf(cause) !== 'EEXIST') throw cause;
+    if (!hasCode(cause, 'EEXIST')) throw cause;
     throw taken(name, cause);
   }
 }
@@ -135,8 +136,4 @@ async function write(path: string, chunks: AsyncIterable<Uint8Array>): Promise<v
   } finally {
     await file.close();
   }
-}
-
-function codeOf(error: unknown): unknown {
-  return error instanceof Error ? Reflect.get(error, 'code') : undefined;
 }

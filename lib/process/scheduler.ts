@@ -115,3 +115,11 @@ export function wait(scheduler: Scheduler, delayMs: number): Promise<void> {
     else scheduler.after(delayMs, resolve);
   });
 }
+
+/** The result of `work`, or undefined if it takes longer than `limitMs`. It is not canceled. */
+export function within<T>(limitMs: number, work: Promise<T>): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const cancel = PROCESS_SCHEDULER.after(limitMs, () => resolve(undefined));
+    work.then(resolve, reject).finally(cancel);
+  });
+}

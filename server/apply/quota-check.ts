@@ -98,10 +98,9 @@ export class QuotaCheck {
     if (ignoreValue) return;
     for (let quota = this.#quotas.covering(key); quota !== undefined; quota = quota.parent) {
       this.#measure(quota);
-      const growth = growths.get(quota) ?? { sizeBytes: 0, keyCount: 0 };
+      const growth = growths.getOrInsert(quota, { sizeBytes: 0, keyCount: 0 });
       growth.sizeBytes += key.length + value.length - this.#quotas.sizeOf(row);
       if (live === 0) growth.keyCount++;
-      growths.set(quota, growth);
     }
   }
 

@@ -83,8 +83,7 @@ function without(bases: readonly FoundBase[], names: ReadonlySet<string>): Found
   return bases
     .filter(({ name }) => !names.has(name))
     .map((found) => {
-      const chain = chains.get(found.chain) ?? withoutSegments(found.chain, names);
-      chains.set(found.chain, chain);
+      const chain = chains.getOrInsertComputed(found.chain, (name) => withoutSegments(name, names));
       return { ...found, chain };
     });
 }

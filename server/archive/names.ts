@@ -217,9 +217,8 @@ export class ChainSorter {
     const segment = parseSegment(name, file);
     if (base === undefined && segment === undefined) return;
     const path = `${cluster}/${chain}`;
-    const known = this.#chains.get(path);
-    const listing = known ?? { cluster, chain, bases: [], segments: [], orphans: [] };
-    this.#chains.set(path, listing);
+    const empty = { cluster, chain, bases: [], segments: [], orphans: [] };
+    const listing = this.#chains.getOrInsert(path, empty);
     if (base !== undefined) (name.endsWith('.json') ? listing.bases : listing.orphans).push(base);
     if (segment !== undefined) listing.segments.push({ ...segment, ...span });
   }

@@ -21,8 +21,7 @@ export async function findNeededKeys(
   const sets = new Map<string | undefined, { untilMs: number; readonly files: string[] }>();
   for (const [name, untilMs] of neededFiles(stretches)) {
     const keySet = keySetOf(name);
-    const set = sets.get(keySet) ?? { untilMs, files: [] };
-    sets.set(keySet, set);
+    const set = sets.getOrInsert(keySet, { untilMs, files: [] });
     set.untilMs = Math.max(set.untilMs, untilMs);
     if (set.files.length < KEY_SET_FILES_MAX) set.files.push(name);
   }

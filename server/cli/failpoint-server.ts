@@ -1,6 +1,7 @@
 // Serves gofail's protocol on GOFAIL_HTTP: GET / lists failpoints, GET /name reads one, PUT /name
 // sets it and DELETE /name clears it. It is for tests, and disabled unless the variable is set.
 
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { FAILPOINTS, type Failpoint } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -18,7 +19,7 @@ class TermsError extends Error {
 }
 
 /** Listens on `address` (host:port) and sets the failpoints in `initial` (name=terms;...). */
-export function openFailpointServer(
+export async function openFailpointServer(
   address: string,
   initial: string,
   logger: Logger,
@@ -40,10 +41,8 @@ export function openFailpointServer(
       response.end(`${messageOf(error)}\n`);
     });
   });
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(Number(address.slice(portAt + 1)), host, () => resolve(server));
-  });
+  await once(server.listen(Number(address.slice(portAt + 1)), host), 'listening');
+  return server;
 }
 
 /** The port has no authentication. */
@@ -177,8 +176,7 @@ function sleeper(point: Failpoint, argument: string): (resume?: () => void) => b
 }
 
 function sleep(point: Failpoint, sleepMs: number, resume: () => void): void {
-  const sleepers = SLEEPERS.get(point) ?? new Set();
-  SLEEPERS.set(point, sleepers);
+  const sleepers = SLEEPERS.getOrInsert(point, new Set());
   const wake = (): void => {
     clearTimeout(timer);
     sleepers.delete(wake);

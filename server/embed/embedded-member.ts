@@ -25,25 +25,18 @@ export interface EmbeddedOptions
 
 export class EmbeddedMember {
   readonly server: RunningServer;
+  readonly #closing: PromiseWithResolvers<Error | undefined> = Promise.withResolvers();
   /** Never rejects: resolves with the error that ended the member, if one did. */
-  readonly closed: Promise<Error | undefined>;
+  readonly closed: Promise<Error | undefined> = this.#closing.promise;
   readonly #scheduler: ScopedScheduler = new ScopedScheduler((error) => this.#fail(error));
-  readonly #listening: Promise<void>;
+  readonly #listening: PromiseWithResolvers<void> = Promise.withResolvers();
   readonly #started: Promise<void>;
-  #onClosed: (failure: Error | undefined) => void = nothing;
   #parts: MemberParts | undefined = undefined;
   #failure: Error | undefined = undefined;
   #isOver = false;
 
   /** Starts the member in the background. */
   constructor({ config, logger, disk, ...host }: EmbeddedOptions) {
-    let onListening = nothing;
-    this.#listening = new Promise((resolve) => {
-      onListening = resolve;
-    });
-    this.closed = new Promise((resolve) => {
-      this.#onClosed = resolve;
-    });
     const logging = { logger: () => logger };
     this.server = new RunningServer(config, logging, {
       ...host,
@@ -55,7 +48,7 @@ export class EmbeddedMember {
       onBuilt: (parts) => {
         this.#parts = parts;
       },
-      onListening,
+      onListening: this.#listening.resolve,
       onRemoved: () => this.#close(),
       onFatal: (error) => this.#fail(error),
     });
@@ -69,7 +62,7 @@ export class EmbeddedMember {
 
   /** Resolves when its ports are open. Rejects if it ends first. */
   whenListening(): Promise<void> {
-    return this.#unlessOver(this.#listening);
+    return this.#unlessOver(this.#listening.promise);
   }
 
   /** Resolves when it serves clients, which requires a quorum. Rejects if it ends first. */
@@ -81,7 +74,7 @@ export class EmbeddedMember {
    * Stops gracefully. A start in progress first opens its listeners, which would otherwise leak.
    */
   async stop(): Promise<void> {
-    await Promise.race([this.#listening, this.closed]);
+    await Promise.race([this.#listening.promise, this.closed]);
     if (!this.#isOver) {
       this.server.stop().then(
         () => this.#close(),
@@ -93,7 +86,7 @@ export class EmbeddedMember {
 
   /** Stops abruptly, like a killed process. */
   async kill(): Promise<void> {
-    await Promise.race([this.#listening, this.closed]);
+    await Promise.race([this.#listening.promise, this.closed]);
     this.#halt();
     await this.closed;
   }
@@ -127,8 +120,6 @@ export class EmbeddedMember {
   #close(): void {
     this.#isOver = true;
     this.#scheduler.close();
-    this.#onClosed(this.#failure);
+    this.#closing.resolve(this.#failure);
   }
 }
-
-const nothing = (): void => undefined;

@@ -130,18 +130,9 @@ type Headers = HttpResponse['headers'];
 const merged: WeakMap<Headers, WeakMap<Headers, Headers>> = new WeakMap();
 
 function withHeaders(respond: Respond, more: Headers): Respond {
-  let known = merged.get(more);
-  if (known === undefined) {
-    known = new WeakMap();
-    merged.set(more, known);
-  }
-  const byHeaders = known;
+  const byHeaders = merged.get(more) ?? merged.getOrInsert(more, new WeakMap());
   return ({ status, headers, body }) => {
-    let both = byHeaders.get(headers);
-    if (both === undefined) {
-      both = { ...headers, ...more };
-      byHeaders.set(headers, both);
-    }
+    const both = byHeaders.get(headers) ?? byHeaders.getOrInsert(headers, { ...headers, ...more });
     respond({ status, headers: both, body });
   };
 }

@@ -54,13 +54,12 @@ function encode<Node extends { readonly callFrame: Runtime.CallFrame }>(
   const visit = (node: Node, callers: readonly number[]): void => {
     const { functionName, url, lineNumber, columnNumber } = node.callFrame;
     const place = `${functionName} ${url} ${lineNumber} ${columnNumber}`;
-    const called = functions.get(place) ?? {
+    const called = functions.getOrInsertComputed(place, () => ({
       id: functions.size + 1,
       name: stringTable.dedup(functionName || `(anonymous:${lineNumber + 1})`),
       filename: stringTable.dedup(url),
       startLine: lineNumber + 1,
-    };
-    functions.set(place, called);
+    }));
     const locationId = [called.id, ...callers];
     const weight = Math.round(tree.weightOf(node));
     if (weight > 0) sample.push({ locationId, value: [weight] });

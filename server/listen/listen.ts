@@ -1,6 +1,7 @@
 // Opens and closes the listeners of one role (client, peer, metrics): a net or tls server per URL,
 // their connections, the timer for deadlines and keepalive, and graceful shutdown.
 
+import { once } from 'node:events';
 import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import {
@@ -11,8 +12,9 @@ import {
 } from 'node:net';
 import { ClientMemory } from '../../lib/base/client-memory.ts';
 import { noteAccepted } from '../../lib/process/accepted-connections.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../lib/process/real-timers.ts';
-import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
+import { untilSharedTickMs, within } from '../../lib/process/scheduler.ts';
 import { limitUnsentBytes } from '../../lib/process/unsent-limit.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { ConnectionContext } from './connection-context.ts';
@@ -281,15 +283,11 @@ class ListenerGroup implements Listeners {
     else socket.once('end', () => socket.end());
   }
 
-  #emptied(graceMs: number): Promise<void> {
-    if (this.#connections.size === 0 || graceMs <= 0) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, graceMs);
-      this.#onEmpty = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
+  async #emptied(graceMs: number): Promise<void> {
+    if (this.#connections.size === 0 || graceMs <= 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#onEmpty = resolve;
+    await within(graceMs, promise);
   }
 
   #startTimer(): void {
@@ -335,24 +333,13 @@ async function bindTcp(server: Server, place: SocketPlace): Promise<void> {
   try {
     await startListening(server, { ...place, host: '::' });
   } catch (cause) {
-    if (!isWithoutIpv6(cause)) throw cause;
+    if (!hasCode(cause, 'EAFNOSUPPORT', 'EADDRNOTAVAIL')) throw cause;
     await startListening(server, place);
   }
 }
 
-function isWithoutIpv6(cause: unknown): boolean {
-  const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-  return code === 'EAFNOSUPPORT' || code === 'EADDRNOTAVAIL';
-}
-
-function startListening(server: Server, place: SocketPlace): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(place, LISTEN_BACKLOG, () => {
-      server.removeListener('error', reject);
-      resolve();
-    });
-  });
+async function startListening(server: Server, place: SocketPlace): Promise<void> {
+  await once(server.listen(place, LISTEN_BACKLOG), 'listening');
 }
 
 /** Whether the targets share an address and differ in TLS. Port 0 never matches. */
@@ -372,7 +359,7 @@ function removeStaleSocket(path: string): void {
   try {
     unlinkSync(path);
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return;
+    if (hasCode(cause, 'ENOENT')) return;
     throw listenErrorFrom('unix', path, cause);
   }
 }

@@ -7,7 +7,8 @@ import { promisify } from 'node:util';
 import type { Logger, LogRotation } from '../../lib/base/logger.ts';
 import { makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
 import { hasCode } from '../../lib/process/files.ts';
-import { clearTimeout, setTimeout, sleep } from '../../lib/process/real-timers.ts';
+import { sleep } from '../../lib/process/real-timers.ts';
+import { within } from '../../lib/process/scheduler.ts';
 import {
   AUDIT_BUFFER_BYTES,
   AUDIT_CLOSE_MS,
@@ -98,12 +99,7 @@ export class AuditFile {
 
   /** Flushes the buffer, within a time limit. */
   async close(): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise((resolve) => {
-      timer = setTimeout(resolve, AUDIT_CLOSE_MS);
-    });
-    await Promise.race([this.#flushing, late]);
-    clearTimeout(timer);
+    await within(AUDIT_CLOSE_MS, Promise.resolve(this.#flushing));
     if (this.#isClosed) return;
     this.#isClosed = true;
     if (this.#bufferedBytes > 0) {

@@ -19,6 +19,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { LogRotation } from '../../lib/base/logger.ts';
 import { makeDirectoriesSync, publishFile } from '../../lib/process/durable-files.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import { backupName, compressedName, planBackups } from './log-rotation.ts';
 
 export class RotatingFile {
@@ -29,8 +30,7 @@ export class RotatingFile {
   #sizeBytes: number;
   /** Devices and pipes are not rotated. */
   readonly #isFile: boolean;
-  #tidying: Promise<void> | undefined = undefined;
-  #isTidyAgain = false;
+  #tidying: Promise<void> = Promise.resolve();
 
   /** Throws when the file cannot be opened. */
   constructor(path: string, rotation: LogRotation) {
@@ -72,19 +72,10 @@ export class RotatingFile {
     this.#tidy();
   }
 
-  /** Runs one cleanup at a time. A rotation during it schedules another. */
+  /** Runs one cleanup at a time. */
   #tidy(): void {
     if (!this.#isFile) return;
-    if (this.#tidying !== undefined) {
-      this.#isTidyAgain = true;
-      return;
-    }
-    this.#tidying = tidyBackups(this.#path, this.#rotation).finally(() => {
-      this.#tidying = undefined;
-      if (!this.#isTidyAgain) return;
-      this.#isTidyAgain = false;
-      this.#tidy();
-    });
+    this.#tidying = this.#tidying.then(() => tidyBackups(this.#path, this.#rotation));
   }
 }
 
@@ -93,7 +84,7 @@ function moveIfThere(from: string, to: string): void {
   try {
     renameSync(from, to);
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error;
+    if (!hasCode(error, 'ENOENT')) throw error;
   }
 }
 

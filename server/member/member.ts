@@ -3,6 +3,7 @@
 
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../../lib/base/logger.ts';
+import { resultOf } from '../../lib/base/result-of.ts';
 import { minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
 import { PoolTimer } from '../../lib/process/pool-timer.ts';
 import { AlarmType } from '../../lib/proto/gen/rpc.ts';
@@ -413,10 +414,7 @@ function createSnapshotKeeper(
       }),
       store: {
         syncStore: () => backend.sync(),
-        saveFile: (snapshot) =>
-          new Promise<void>((resolve, reject) => {
-            snapshots.save(snapshot, (error) => (error === undefined ? resolve() : reject(error)));
-          }),
+        saveFile: (snapshot) => resultOf((done) => snapshots.save(snapshot, done)),
         saveRecord: (record, done) => wal.saveSnapshot(record, done),
         release: (index) => wal.releaseTo(index),
         purge: () => {

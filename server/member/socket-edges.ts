@@ -184,17 +184,13 @@ class MemberSockets {
   readonly urls: { client: readonly string[]; peer: readonly string[] } = { client: [], peer: [] };
   readonly #context: EdgeContext;
   readonly #served: Served;
-  readonly #servesHttp2: Promise<void>;
+  readonly #servesHttp2: PromiseWithResolvers<void> = Promise.withResolvers();
   #listenOptions: ListenOptions | undefined = undefined;
   #clients: readonly Listeners[] = [];
-  #serveHttp2: () => void = () => undefined;
 
   constructor(context: EdgeContext, served: Served) {
     this.#context = context;
     this.#served = served;
-    this.#servesHttp2 = new Promise((resolve) => {
-      this.#serveHttp2 = resolve;
-    });
   }
 
   flush(): void {
@@ -245,7 +241,7 @@ class MemberSockets {
       start: () => openClientListeners(member.config, services, this.#options()),
       stop: async (open) => {
         services.health.set(false);
-        this.#serveHttp2();
+        this.#servesHttp2.resolve();
         const closed = close(open, CALLS_GRACE_MS);
         services.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
         // Nothing answers a removed member's proposals and reads, so they fail now.
@@ -284,7 +280,7 @@ class MemberSockets {
         close: (listeners) => listeners.close(0),
       });
     }
-    this.#serveHttp2();
+    this.#servesHttp2.resolve();
     services.serve();
     warnOfBypasses(member, logger);
     announce(this.#clients, logger);
@@ -296,7 +292,7 @@ class MemberSockets {
       ...clientOptions(this.#context),
       onAccepted: services.tenancy.connections.accept,
       registry: member.registry,
-      servesHttp2: this.#servesHttp2,
+      servesHttp2: this.#servesHttp2.promise,
     };
     return this.#listenOptions;
   }

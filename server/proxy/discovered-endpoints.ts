@@ -2,6 +2,7 @@
 // must have a valid certificate for the domain. etcd: server/etcdmain/util.go and
 // client/pkg/transport/tls.go.
 
+import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { readTlsFiles } from '../../client/tls.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -62,12 +63,9 @@ async function problemOf(
     timeout: DIAL_TIMEOUT_MS,
     ALPNProtocols: ['h2'],
   });
+  socket.once('timeout', () => socket.destroy(new Error('i/o timeout')));
   try {
-    await new Promise<void>((resolve, reject) => {
-      socket.once('secureConnect', resolve);
-      socket.once('error', reject);
-      socket.once('timeout', () => reject(new Error('i/o timeout')));
-    });
+    await once(socket, 'secureConnect');
     return undefined;
   } catch (cause) {
     return `"${url}" failed to dial (${messageOf(cause)})`;

@@ -1,6 +1,7 @@
 // The TCP gateway: pipes each client connection to one endpoint without inspecting it. An
 // unreachable endpoint is skipped until it recovers. etcd: server/proxy/tcpproxy/userspace.go.
 
+import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { formatDurationNs } from '../../lib/base/duration.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -32,10 +33,7 @@ export class TcpGateway {
 
   /** Rejects when the address cannot be bound. */
   async listen(host: string, port: number): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ host, port }, resolve);
-    });
+    await once(this.#server.listen({ host, port }), 'listening');
     this.#server.on('error', (error) => {
       this.#logger.error('failed to accept a connection', { error: error.message });
     });

@@ -21,7 +21,7 @@ import {
 import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
-import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
+import { within } from '../../lib/process/scheduler.ts';
 import { systemContext } from '../../lib/process/system-cas.ts';
 import type { TracingConfig } from '../config/config.ts';
 import type { AnyCall, FinishObserver } from '../rpc/grpc/types.ts';
@@ -132,10 +132,5 @@ function createExporter(address: string): SpanExporter {
 }
 
 async function stopWithin(provider: TracerProvider): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const patience = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, FLUSH_MS_MAX);
-  });
-  await Promise.race([provider.shutdown().catch(() => undefined), patience]);
-  clearTimeout(timer);
+  await within(FLUSH_MS_MAX, provider.shutdown()).catch(() => undefined);
 }

@@ -46,12 +46,7 @@ export class Watchers {
   add(watcher: Watcher): void {
     let point = this.#root;
     for (const name of namesOf(watcher.path)) {
-      let next = point.below.get(name);
-      if (next === undefined) {
-        next = newPoint();
-        point.below.set(name, next);
-      }
-      point = next;
+      point = point.below.getOrInsertComputed(name, newPoint);
     }
     point.watchers.add(watcher);
     this.#count++;

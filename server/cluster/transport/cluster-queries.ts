@@ -6,7 +6,7 @@ import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { EtcdError, type EtcdErrorCode } from '../../../lib/base/errors.ts';
 import { parseJson, readObject, readString } from '../../../lib/base/json.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
+import { within } from '../../../lib/process/scheduler.ts';
 import { encodeLeaseInternalRequest } from '../../../lib/proto/gen/lease.ts';
 import { formatId, type Member, maybeParseId, parseMembers } from '../member.ts';
 import type { Lineage } from '../restored-founders.ts';
@@ -49,7 +49,7 @@ export async function fetchMembers(
   for (const url of urls) {
     attempts.push(membersAt(asker, url, timeoutMs));
     const first = Promise.any(attempts).catch(() => undefined);
-    found = await (attempts.length < urls.length ? unlessSlow(first) : first);
+    found = await (attempts.length < urls.length ? within(SLOW_ANSWER_MS, first) : first);
     if (found !== undefined) break;
   }
   if (found === undefined) {
@@ -91,15 +91,8 @@ export async function fetchAllVersions(
     versions.set(member.id, answer);
   });
   await Promise.any(answers).catch(() => undefined);
-  await unlessSlow(Promise.allSettled(answers));
+  await within(SLOW_ANSWER_MS, Promise.allSettled(answers));
   return new Map(versions);
-}
-
-function unlessSlow<T>(answer: Promise<T>): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => resolve(undefined), SLOW_ANSWER_MS);
-    answer.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
 }
 
 /** The versions of one member, or undefined when none of its URLs answers. */

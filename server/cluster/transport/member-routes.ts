@@ -212,9 +212,7 @@ export class MemberRoutes {
 }
 
 function ask<T>(question: (done: Done<T>) => void): Promise<T | EtcdError> {
-  return new Promise((resolve) => {
-    question(resolve);
-  });
+  return new Promise(question);
 }
 
 function membersJson(members: readonly Member[]): string {

@@ -53,8 +53,7 @@ export function lookupWithBackoff(
   return (host, options, done) => {
     const key = `${host} ${options.family} ${options.all}`;
     if (names.size >= NAMES_REMEMBERED_MAX) names.clear();
-    const name = names.get(key) ?? {};
-    names.set(key, name);
+    const name = names.getOrInsert(key, {});
     const isPaused = clock.monotonicMs() < (name.failure?.untilMs ?? Number.NEGATIVE_INFINITY);
     if (isPaused || (name.running?.isSlow === true && name.known !== undefined)) {
       setImmediate(() => answer(name, done));

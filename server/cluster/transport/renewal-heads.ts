@@ -105,12 +105,7 @@ function madeOnce(
   bodyBytes: number,
   text: () => string,
 ): Uint8Array {
-  let head = heads.get(bodyBytes);
-  if (head === undefined) {
-    head = utf8Bytes(`${text()}\r\n\r\n`);
-    heads.set(bodyBytes, head);
-  }
-  return head;
+  return heads.get(bodyBytes) ?? heads.getOrInsert(bodyBytes, utf8Bytes(`${text()}\r\n\r\n`));
 }
 
 /** A complete error response, as written by Go's http.Error. */

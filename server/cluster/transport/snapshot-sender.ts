@@ -4,6 +4,7 @@
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import { clearTimeout, nextTurn, setTimeout, sleep } from '../../../lib/process/real-timers.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
@@ -273,17 +274,8 @@ class SnapshotExchange {
       () => this.#request.destroy(new Error('snapshot receiver is not reading')),
       this.#stallMs,
     );
-    const written = new Promise<void>((resolve, reject) => {
-      this.#request.write(chunk, (error) => {
-        if (error instanceof Error) reject(error);
-        else resolve();
-      });
-    });
-    try {
-      await Promise.race([written, this.#answered]);
-    } finally {
-      clearTimeout(timer);
-    }
+    const written = resultOf<unknown>((done) => this.#request.write(chunk, done));
+    await Promise.race([written, this.#answered]).finally(() => clearTimeout(timer));
     return chunk.length;
   }
 }

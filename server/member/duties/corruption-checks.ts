@@ -3,9 +3,9 @@
 // the leader's data. etcd: server/etcdserver/corrupt.go, monitorKVHash and monitorCompactHash.
 
 import type { Clock } from '../../../lib/base/clock.ts';
-import { isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Counter } from '../../../lib/base/metrics.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
@@ -165,12 +165,7 @@ export class CorruptionChecks {
     await this.#member.disk.checks?.checkRecords();
     const before = await this.#ownHash(0);
     const peers = await this.#peerHashes(before.revision);
-    await new Promise<void>((resolve, reject) => {
-      node.readIndex({
-        confirmsLeadership: true,
-        onReadable: (error) => (error === undefined ? resolve() : reject(error)),
-      });
-    });
+    await resultOf((onReadable) => node.readIndex({ confirmsLeadership: true, onReadable }));
     const after = await this.#ownHash(0);
     const revisionAfter = store.revision;
     const corrupt = corruptMember(membership.localId, { before, after, revisionAfter }, peers);
@@ -205,12 +200,7 @@ export class CorruptionChecks {
   }
 
   #ownHash(revision: number): Promise<OwnHash> {
-    return new Promise((resolve, reject) => {
-      this.#member.node.background.hashKv(revision, (result) => {
-        if (isEtcdError(result)) reject(result);
-        else resolve(result);
-      });
-    });
+    return resultOf<OwnHash>((done) => this.#member.node.background.hashKv(revision, done));
   }
 
   /** Collects every peer's hash. Peers that fail are listed without one. */

@@ -4,8 +4,8 @@
 import { loadLibrary, readKeys } from '../../../lib/age/keys.ts';
 import { SealThread } from '../../../lib/age/seal-thread.ts';
 import { must } from '../../../lib/base/assert.ts';
-import { isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import { withEncryption } from '../../../lib/bucket/encrypted-bucket.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
 import { freeBytesOf } from '../../../lib/process/disk-space.ts';
@@ -130,12 +130,7 @@ function archivedMember(parts: Member): ArchivedMember {
   return {
     isLeader: () => node.isLeader && node.appliedTerm === node.term,
     confirm: () =>
-      new Promise((resolve, reject) => {
-        node.readIndex({
-          confirmsLeadership: true,
-          onReadable: (error) => (error === undefined ? resolve() : reject(error)),
-        });
-      }),
+      resultOf((onReadable) => node.readIndex({ confirmsLeadership: true, onReadable })),
     origin: () => v2.origin || undefined,
     digests: () => store.compactionHashes(),
     databaseBytes: () => storage.backend.sizeInUseBytes(),
@@ -150,7 +145,7 @@ async function openBase({ config, storage, exports, node, store }: Member): Prom
       // Nothing is staged at this point, so the snapshot has all applied entries.
       at: { index: node.appliedIndex, term: node.appliedTerm },
       timeMs: SYSTEM_CLOCK.wallMs(),
-      digest: digestOf(node.background, store.revision),
+      digest: resultOf<Digest>((done) => node.background.hashKv(store.revision, done)),
     };
     // Avoid an unhandled rejection. The snapshot's consumer, if any, still sees the error.
     view.digest.catch(() => undefined);
@@ -163,13 +158,4 @@ async function openBase({ config, storage, exports, node, store }: Member): Prom
     freeBytes: () => storage.spareBytes?.() ?? freeBytesOf(snap),
   });
   return { ...must(view, 'an export has a view'), ...packed };
-}
-
-function digestOf(background: Member['node']['background'], revision: number): Promise<Digest> {
-  return new Promise((resolve, reject) => {
-    background.hashKv(revision, (result) => {
-      if (isEtcdError(result)) reject(result);
-      else resolve(result);
-    });
-  });
 }

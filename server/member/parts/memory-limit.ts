@@ -16,10 +16,9 @@ import { DISK_PER_QUOTA, LOG_DISK_BYTES } from './limits.ts';
 const budgets = new WeakMap<ServerConfig, MemoryBudget>();
 
 export function findMemoryBudget(config: ServerConfig): MemoryBudget {
-  const budget =
-    budgets.get(config) ?? memoryBudgetOf(totalBytes(config) - reservedForFiles(config));
-  budgets.set(config, budget);
-  return budget;
+  return budgets.getOrInsertComputed(config, () =>
+    memoryBudgetOf(totalBytes(config) - reservedForFiles(config)),
+  );
 }
 
 /** For the entry point of a tool, which the operator runs under the limit of a member. */

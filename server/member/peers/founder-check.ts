@@ -5,9 +5,10 @@
 
 import { createHash, randomUUID } from 'node:crypto';
 import { must } from '../../../lib/base/assert.ts';
-import { isEtcdError } from '../../../lib/base/errors.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
+import type { OwnHash } from '../../cluster/corruption.ts';
 import { formatId, type Member, maybeParseId } from '../../cluster/member.ts';
 import { clusterIdOf } from '../../cluster/member-id.ts';
 import { hasPublished, type Kinship, kinshipOf } from '../../cluster/restored-founders.ts';
@@ -219,13 +220,8 @@ async function recordOf(member: Restored): Promise<RestoreRecord | undefined> {
 
 /** Covers the keys, the leases and the users, and is the same for the restores of both tools. */
 async function fingerprintOf({ store, node }: Restored): Promise<string> {
-  const keys = await new Promise<string>((resolve, reject) => {
-    node.background.hashKv(0, (result) => {
-      if (isEtcdError(result)) reject(result);
-      else resolve(`${result.revision} ${result.hash}`);
-    });
-  });
-  const hash = createHash('sha256').update(keys);
+  const keys = await resultOf<OwnHash>((done) => node.background.hashKv(0, done));
+  const hash = createHash('sha256').update(`${keys.revision} ${keys.hash}`);
   for (const bucket of ['lease', 'auth', 'authUsers', 'authRoles'] as const) {
     for (const [key, value] of store.backend.entries(bucket)) hash.update(key).update(value);
   }

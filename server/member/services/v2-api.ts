@@ -1,6 +1,7 @@
 // Connects the v2 API to the member: its store, the log, the membership and the passwords.
 
 import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import type { HttpHandler } from '../../http/types.ts';
 import type { V2Cluster, V2Passwords } from '../../http/v2/ports.ts';
@@ -58,22 +59,16 @@ function createCluster({ changes, access }: Member): V2Cluster {
 }
 
 function createV2Passwords(passwords: Passwords): V2Passwords {
-  const settle =
-    <Result>(resolve: (result: Result) => void, reject: (error: Error) => void) =>
-    (result: Result | Error): void => {
-      if (result instanceof Error) reject(result);
-      else resolve(result);
-    };
   const client = (name: string) => ({ name, finished: false });
   return {
     hash: (password) =>
-      new Promise((resolve, reject) => {
+      resultOf<string>((done) => {
         passwords.checkLength(password);
-        passwords.hash(client('v2'), password, settle(resolve, reject));
+        passwords.hash(client('v2'), password, done);
       }),
     verify: (password, hash, address) =>
-      new Promise((resolve, reject) => {
-        passwords.verify(client(`address ${address}`), { password, hash }, settle(resolve, reject));
-      }),
+      resultOf<boolean>((done) =>
+        passwords.verify(client(`address ${address}`), { password, hash }, done),
+      ),
   };
 }

@@ -32,11 +32,9 @@ export class HeldEvents {
 
   /** Holds change `i` for the watchers of a place. */
   add(place: RangePlace, changes: TxnChanges, i: number): void {
-    let held = this.places.get(place);
-    if (held === undefined) {
-      held = { items: [], needsPrevious: needsPrevious(place) };
-      this.places.set(place, held);
-    }
+    const held =
+      this.places.get(place) ??
+      this.places.getOrInsert(place, { items: [], needsPrevious: needsPrevious(place) });
     const value = changes.valueOf(i);
     if (value !== this.#lastValue) {
       this.#lastValue = value;

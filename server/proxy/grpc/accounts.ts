@@ -21,9 +21,7 @@ export class Accounts {
    * confirm the token or, like Go etcd, lacks the call.
    */
   of(token: string): Promise<string> {
-    const asked = this.#asked.get(token) ?? this.#ask(token);
-    this.#asked.set(token, asked);
-    return asked;
+    return this.#asked.getOrInsertComputed(token, () => this.#ask(token));
   }
 
   async #ask(token: string): Promise<string> {

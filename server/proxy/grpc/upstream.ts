@@ -77,11 +77,7 @@ export class Upstream {
   }
 
   #method(path: string): RawMethod {
-    const known = this.#methods.get(path);
-    if (known !== undefined) return known;
-    const method = rawMethod(path);
-    this.#methods.set(path, method);
-    return method;
+    return this.#methods.getOrInsertComputed(path, rawMethod);
   }
 }
 

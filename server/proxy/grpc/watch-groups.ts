@@ -130,12 +130,10 @@ export class WatchGroups {
       watcher,
     );
     this.#places.set(watcher, { watch, group });
-    const watches = this.#groups.get(group) ?? new RangeWatches();
-    if (!watches.openings.has(watch.startRevision))
-      watches.openings.set(watch.startRevision, watch);
+    const watches = this.#groups.getOrInsertComputed(group, () => new RangeWatches());
+    watches.openings.getOrInsert(watch.startRevision, watch);
     watches.count++;
     this.#watchCount++;
-    this.#groups.set(group, watches);
   }
 
   /**

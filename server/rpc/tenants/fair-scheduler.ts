@@ -217,9 +217,7 @@ export class FairScheduler {
       return;
     }
     if (this.#refusals.size === 0) this.#scheduler.after(REFUSAL_INTERVAL_MS, this.#sendRefusals);
-    const waiting = this.#refusals.get(tenant) ?? [];
-    waiting.push(refusal);
-    this.#refusals.set(tenant, waiting);
+    this.#refusals.getOrInsert(tenant, []).push(refusal);
   }
 
   readonly #sendRefusals = (): void => {

@@ -1,6 +1,7 @@
 // Writes a bbolt database in one pass from sorted pairs; this is the snapshot format for clients
 // and peers. Pages are sequential from page 2. The meta pages need the root and page count and are
 // written last, so a truncated file is never mistaken for a database.
+import { resultOf } from '../../../lib/base/result-of.ts';
 import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import type { Pair } from './bbolt-reader.ts';
@@ -61,7 +62,7 @@ export async function writeBboltFile(
       const metas = encodeMetas(built.rootPage, pages.pageCount);
       file.write(metas, metas.length, 0);
     }
-    if (options.durable !== false) await sync(file);
+    if (options.durable !== false) await resultOf((done) => file.sync(done));
     return { sizeBytes: pages.pageCount * PAGE_BYTES, pairCount };
   } finally {
     file.close();
@@ -88,24 +89,7 @@ export function encodeMetas(rootPage: number, pageCount: number): Uint8Array {
   return bytes;
 }
 
-function flush(file: DiskFile, pages: PageBuffer): Promise<void> {
-  return new Promise((resolve, reject) => {
-    file.writeLater(pages.bytes, pages.length, pages.offset, (error) => {
-      if (error !== undefined) {
-        reject(error);
-        return;
-      }
-      pages.clear();
-      resolve();
-    });
-  });
-}
-
-function sync(file: DiskFile): Promise<void> {
-  return new Promise((resolve, reject) => {
-    file.sync((error) => {
-      if (error === undefined) resolve();
-      else reject(error);
-    });
-  });
+async function flush(file: DiskFile, pages: PageBuffer): Promise<void> {
+  await resultOf((done) => file.writeLater(pages.bytes, pages.length, pages.offset, done));
+  pages.clear();
 }

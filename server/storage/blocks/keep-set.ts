@@ -55,12 +55,11 @@ export class KeepSet {
   }
 
   #groupOf(firstMain: number): Group {
-    let group = this.#groups.get(firstMain);
-    if (group === undefined) {
-      group = { firstMain, marks: new Float64Array(8), length: 0 };
-      this.#groups.set(firstMain, group);
-    }
-    return group;
+    const group = this.#groups.get(firstMain);
+    return (
+      group ??
+      this.#groups.getOrInsert(firstMain, { firstMain, marks: new Float64Array(8), length: 0 })
+    );
   }
 
   #nextGroup(): boolean {

@@ -49,12 +49,6 @@ export class SnapshotExportError extends Error {
   override readonly name: string = 'SnapshotExportError';
 }
 
-/** The native layer's error code, when it gave one. */
-export function codeOf(error: unknown): string | undefined {
-  if (!(error instanceof Error) || !('code' in error)) return undefined;
-  return typeof error.code === 'string' ? error.code : undefined;
-}
-
 const DAMAGE = /\bCorruption: |While (?:p?read|reading).*Input\/output error/;
 
 /** RocksDB also calls a file corrupt that it cannot open, whatever the reason. */

@@ -4,11 +4,12 @@
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { hasCode } from '../../../lib/process/files.ts';
 import { type Scheduler, wait } from '../../../lib/process/scheduler.ts';
 import type { ScrubFinding } from '../../../lib/proto/gen/disk.ts';
 import { RECHECK_PAUSE_MS } from '../../repair/limits.ts';
 import type { ScrubRecord } from '../disk-records.ts';
-import { codeOf, damageOf, StoreFatalError } from '../rocks/errors.ts';
+import { damageOf, StoreFatalError } from '../rocks/errors.ts';
 import {
   CHECK_PAUSE_FACTOR,
   SCRUB_DELAY_MS,
@@ -233,7 +234,7 @@ export class Scrubber {
 
 async function problemOf(check: FileCheck, pause: Pause): Promise<string | undefined> {
   const problem = await check.verify(pause).catch((error: unknown) => {
-    if (codeOf(error) === 'EIO' || !check.isInUse()) return messageOf(error);
+    if (hasCode(error, 'EIO') || !check.isInUse()) return messageOf(error);
     throw error;
   });
   await pause();

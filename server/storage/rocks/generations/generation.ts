@@ -11,6 +11,7 @@
 // gets only a few bytes per commit, so after a million puts in large commits a restart would still
 // replay every log. So the meta column is made to flush whenever the revisions do.
 
+import { promisify } from 'node:util';
 import type {
   ColumnChoice,
   Columns,
@@ -25,7 +26,8 @@ import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
-import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
+import { hasCode } from '../../../../lib/process/files.ts';
+import { DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
 import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limits.ts';
 import { BALLAST_KEY } from '../own-keys.ts';
 import { type Borrower, Borrowers } from './borrowers.ts';
@@ -126,7 +128,7 @@ export class Generation {
     const tuning = { flushBytes: FLUSH_BYTES_MAX, isCompressed: false };
     const opening = Generation.#open(directory, tuning, { errorIfExists: true });
     const opened = await opening.catch((error: unknown) => error);
-    if (!(opened instanceof Generation)) return codeOf(opened) === 'LEVEL_LOCKED';
+    if (!(opened instanceof Generation)) return hasCode(opened, 'LEVEL_LOCKED');
     await opened.close();
     return false;
   }
@@ -140,12 +142,7 @@ export class Generation {
     const isCompressed = isWanted && flushBytes >= FLUSH_BYTES_MAX;
     const options = { ...openOptionsOf(flushBytes, isCompressed), ...mode };
     const db = native.db_init(directory);
-    const columns = await new Promise<Columns>((resolve, reject) => {
-      native.db_open(db, options, (error, opened) => {
-        if (error === null) resolve(opened);
-        else reject(error);
-      });
-    });
+    const columns = await promisify(native.db_open)(db, options);
     const opened = new Generation(directory, db, columns, { flushBytes, isCompressed });
     // Tables that a peer has sent may be rewritten before anything is written here.
     if (isCompressed) void opened.compactor.limitSteps();
@@ -343,12 +340,7 @@ export class Generation {
     this.compactor.stop();
     await this.borrowers.closeReaders();
     await Promise.allSettled([...this.borrowers.calls, this.files.close()]);
-    await new Promise<void>((resolve, reject) => {
-      native.db_close(this.#db, (error) => {
-        if (error === null) resolve();
-        else reject(error);
-      });
-    });
+    await promisify(native.db_close)(this.#db);
   }
 
   /** `putBytes`: those of its revisions. The batch stays as it is. */

@@ -101,8 +101,7 @@ export function prebuiltCalls(handle: bigint, name: 'default' | 'meta'): ColumnC
       return addon.flush(db, Buffer.allocUnsafeSlow(size).fill(0).fill(1, allowsStall), column);
     },
     setOptions: async (text) => {
-      const parsed = PARSED.get(text) ?? parseOptions(addon, text);
-      PARSED.set(text, parsed);
+      const parsed = PARSED.getOrInsertComputed(text, () => parseOptions(addon, text));
       await addon.setOptions(db, column, await parsed);
     },
   };

@@ -1,6 +1,7 @@
 // Streams a point-in-time view of a column through a RocksDB iterator. Rows are read on another
 // thread and delivered on the event loop.
 
+import { promisify } from 'node:util';
 import type { External, Rows } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert, at } from '../../../../lib/base/assert.ts';
@@ -10,12 +11,13 @@ import { StoreFatalError } from '../errors.ts';
 import { VIEW_BYTES, VIEW_ROWS } from '../limits.ts';
 
 const NO_ROWS: Rows = { rows: [], finished: true };
+const nextRows = promisify(native.iterator_nextv);
 
 export class RowStream {
-  readonly whenClosed: Promise<void>;
+  readonly #released: PromiseWithResolvers<void> = Promise.withResolvers();
+  readonly whenClosed: Promise<void> = this.#released.promise;
   readonly #iterator: External;
   readonly #onFailure: (error: unknown) => void;
-  #resolveClosed: () => void;
   #reading: Promise<Rows> | undefined;
   #closed: boolean;
 
@@ -27,10 +29,6 @@ export class RowStream {
     { hasValues, onFailure }: { hasValues: boolean; onFailure: (error: unknown) => void },
   ) {
     this.#onFailure = onFailure;
-    this.#resolveClosed = () => undefined;
-    this.whenClosed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     this.#iterator = native.iterator_init(db, {
       gte: from,
       lt: undefined,
@@ -61,12 +59,7 @@ export class RowStream {
     if (this.#closed) throw new StoreFatalError('the store was closed while it was read');
     assert(this.#reading === undefined, 'one read of a stream at a time');
     noteBuffers(VIEW_BYTES);
-    this.#reading = new Promise<Rows>((resolve, reject) => {
-      native.iterator_nextv(this.#iterator, rowsMax, (error, rows) => {
-        if (error === null) resolve(rows);
-        else reject(error);
-      });
-    });
+    this.#reading = nextRows(this.#iterator, rowsMax);
     try {
       return await this.#reading;
     } catch (cause) {
@@ -109,6 +102,6 @@ export class RowStream {
     this.#closed = true;
     await this.#reading?.catch(() => NO_ROWS);
     native.iterator_close(this.#iterator);
-    this.#resolveClosed();
+    this.#released.resolve();
   }
 }

@@ -9,7 +9,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isFullDisk } from '../../../../lib/base/message-of.ts';
 import { replaceFile, syncDirectory } from '../../../../lib/process/durable-files.ts';
-import { codeOf } from '../errors.ts';
+import { hasCode } from '../../../../lib/process/files.ts';
 import { hexCrc } from './pointer.ts';
 
 export const SYNCED_FILE = 'SYNCED';
@@ -69,7 +69,7 @@ function contentOf(logs: SyncedLogs): string {
 /** Empty if the file is missing or corrupt, since it only adds a check. */
 export async function readSyncedLogs(directory: string): Promise<SyncedLogs> {
   const text = await readFile(path.join(directory, SYNCED_FILE), 'latin1').catch((error) => {
-    if (codeOf(error) === 'ENOENT' || codeOf(error) === 'EISDIR') return '';
+    if (hasCode(error, 'ENOENT', 'EISDIR')) return '';
     throw error;
   });
   const end = END.exec(text);

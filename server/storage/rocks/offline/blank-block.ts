@@ -5,7 +5,8 @@
 
 import * as fs from 'node:fs';
 import { basename, join } from 'node:path';
-import { codeOf, damageOf } from '../errors.ts';
+import { hasCode } from '../../../../lib/process/files.ts';
+import { damageOf } from '../errors.ts';
 import { SECTOR_BYTES, TABLE_PROPERTIES_BYTES } from '../limits.ts';
 
 const MISMATCH = /stored[^=]*= (\d+), computed = (\d+).* in (.*\.sst) offset (\d+) size (\d+)/;
@@ -73,7 +74,7 @@ function makeCopy(link: string): boolean {
       try {
         fs.readSync(from, sector, 0, SECTOR_BYTES, at);
       } catch (error) {
-        if (codeOf(error) !== 'EIO') throw error;
+        if (!hasCode(error, 'EIO')) throw error;
         sector.fill(0);
       }
       fs.writeSync(to, sector, 0, Math.min(SECTOR_BYTES, size - at));

@@ -17,7 +17,8 @@ import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { diskSpaceOf } from '../../../../lib/process/disk-space.ts';
 import { makeDirectories, replaceFile, syncFile } from '../../../../lib/process/durable-files.ts';
-import { codeOf, lockedError, StoreOpenError } from '../errors.ts';
+import { hasCode } from '../../../../lib/process/files.ts';
+import { lockedError, StoreOpenError } from '../errors.ts';
 import { isMarkedCompressed, markCompressed } from '../generations/compression.ts';
 import { Generation } from '../generations/generation.ts';
 import {
@@ -299,7 +300,7 @@ export async function refuseIfReplaced(
 /** Whether there is a store, whatever its state. */
 export async function hasStore(directory: string): Promise<boolean> {
   const names = await readdir(directory).catch((error: unknown) => {
-    if (codeOf(error) === 'EACCES') throw error;
+    if (hasCode(error, 'EACCES')) throw error;
     return [];
   });
   return names.some((name) => name === CURRENT || GENERATION_NAME.test(name));
@@ -321,7 +322,7 @@ export async function holdsWrites(directory: string): Promise<boolean> {
 
 async function listGenerations(directory: string): Promise<string[]> {
   const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) => {
-    if (codeOf(error) === 'ENOENT') return [];
+    if (hasCode(error, 'ENOENT')) return [];
     throw error;
   });
   return entries
@@ -355,9 +356,8 @@ async function look(directory: string): Promise<Found> {
 async function readPointer(directory: string): Promise<ReturnType<typeof parsePointer>> {
   const file = path.join(directory, CURRENT);
   const text = await readFile(file, 'latin1').catch((error: unknown) => {
-    if (codeOf(error) === 'ENOENT') return undefined;
-    if (codeOf(error) === 'EISDIR')
-      throw new StoreOpenError('unreadable', `${file} is a directory`);
+    if (hasCode(error, 'ENOENT')) return undefined;
+    if (hasCode(error, 'EISDIR')) throw new StoreOpenError('unreadable', `${file} is a directory`);
     throw error;
   });
   if (text === undefined) return undefined;
@@ -386,5 +386,5 @@ async function inspectUnlocked(directory: string, store: string): Promise<Genera
 }
 
 function isLocked(error: unknown): boolean {
-  return codeOf(error) === 'LEVEL_LOCKED';
+  return hasCode(error, 'LEVEL_LOCKED');
 }
