@@ -98,7 +98,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     values: [
       ...lib('base proto process'),
       'client',
-      ...server('discovery config log listen http rpc http2 node host'),
+      ...server('discovery config log listen http rpc http2 node mvcc host'),
     ],
   },
   'server/embed': {
