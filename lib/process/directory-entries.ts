@@ -23,21 +23,17 @@ const DT_REG = 8;
 export async function* directoryEntries(path: string): AsyncGenerator<readonly DirectoryEntry[]> {
   const read = nativeReader();
   if (read === undefined) return yield* portableEntries(path);
-  const directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    const bytes = Buffer.allocUnsafeSlow(DIRECTORY_READ_BYTES);
-    for (;;) {
-      const size = await new Promise<number>((resolve, reject) => {
-        read(directory.fd, bytes, bytes.length, (error, result) => {
-          if (error || result < 0) reject(error ?? systemFailure('scandir', path));
-          else resolve(result);
-        });
+  await using directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
+  const bytes = Buffer.allocUnsafeSlow(DIRECTORY_READ_BYTES);
+  for (;;) {
+    const size = await new Promise<number>((resolve, reject) => {
+      read(directory.fd, bytes, bytes.length, (error, result) => {
+        if (error || result < 0) reject(error ?? systemFailure('scandir', path));
+        else resolve(result);
       });
-      if (size === 0) return;
-      yield entriesIn(bytes.subarray(0, size));
-    }
-  } finally {
-    await directory.close();
+    });
+    if (size === 0) return;
+    yield entriesIn(bytes.subarray(0, size));
   }
 }
 

@@ -94,11 +94,7 @@ async function fetchFile(
 }
 
 async function importBase(backend: RocksBackend, path: string): Promise<void> {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
-  try {
-    checkSnapshotFile(file);
-    await importSnapshot(backend, path);
-  } finally {
-    file.close();
-  }
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
+  checkSnapshotFile(file);
+  await importSnapshot(backend, path);
 }

@@ -7,7 +7,8 @@
 export type DiskDone = (error: Error | undefined) => void;
 
 /** One open file. Every method throws (or hands to `done`) the system's error, with its `code`. */
-export interface DiskFile {
+/** `using` suits files that are only read: it would hide a failed write behind a failed close. */
+export interface DiskFile extends Disposable {
   readonly path: string;
   sizeBytes(): number;
   /** Reads up to `into.length` bytes at `position`; fewer only at the end of the file. */

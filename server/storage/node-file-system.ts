@@ -87,6 +87,10 @@ class NodeFile implements DiskFile {
     this.#isClosing = true;
     if (this.#jobCount === 0) fs.closeSync(this.#fd);
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 /** The disk of this machine. */

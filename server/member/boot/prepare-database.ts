@@ -54,7 +54,7 @@ export async function adoptDatabase(
 
 /** Whether the store has the file's records. Membership is left out, since a takeover amends it. */
 async function isCopyOf(path: string, backend: RocksBackend): Promise<boolean> {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
   try {
     const reader = new BboltReader(file);
     for (const bucket of ['lease', 'authUsers', 'authRoles'] as const) {
@@ -72,8 +72,6 @@ async function isCopyOf(path: string, backend: RocksBackend): Promise<boolean> {
   } catch (error) {
     if (error instanceof BboltError) return false;
     throw error;
-  } finally {
-    file.close();
   }
 }
 

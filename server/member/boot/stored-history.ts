@@ -59,15 +59,11 @@ export function readHistory(config: ServerConfig): StoredHistory | undefined {
 /** Every segment begins with the metadata, so the entries need not be read. */
 function readClusterId(wal: string): bigint {
   const [first] = listSegments(NODE_FILE_SYSTEM, wal, SILENT_LOGGER);
-  const file = NODE_FILE_SYSTEM.open(`${wal}/${first?.name}`, 'read');
-  try {
-    const reader = new RecordReader(file, { crc: 0, isLast: true, checked: true });
-    while (reader.next() === 'record') {
-      if (reader.type !== RecordType.metadata) continue;
-      return decodeMetadata(reader.bytes.slice(reader.dataStart, reader.dataEnd)).clusterId;
-    }
-    throw new WalError('metadataMissing', wal);
-  } finally {
-    file.close();
+  using file = NODE_FILE_SYSTEM.open(`${wal}/${first?.name}`, 'read');
+  const reader = new RecordReader(file, { crc: 0, isLast: true, checked: true });
+  while (reader.next() === 'record') {
+    if (reader.type !== RecordType.metadata) continue;
+    return decodeMetadata(reader.bytes.slice(reader.dataStart, reader.dataEnd)).clusterId;
   }
+  throw new WalError('metadataMissing', wal);
 }

@@ -80,14 +80,10 @@ async function readStored(paths: DataPaths, config: ServerConfig): Promise<Store
 }
 
 function readDatabase(path: string): Stored {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
-  try {
-    const reader = new BboltReader(file);
-    const hasKeys = reader.pairs(utf8Bytes('key')).next().done !== true;
-    return storedOf((bucket) => [...reader.pairs(utf8Bytes(bucket))], hasKeys);
-  } finally {
-    file.close();
-  }
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
+  const reader = new BboltReader(file);
+  const hasKeys = reader.pairs(utf8Bytes('key')).next().done !== true;
+  return storedOf((bucket) => [...reader.pairs(utf8Bytes(bucket))], hasKeys);
 }
 
 function storedOf(pairsOf: (bucket: MetaBucket) => readonly Pair[], hasKeys: boolean): Stored {

@@ -20,7 +20,7 @@ export interface DatabaseFacts {
 
 /** Returns undefined if the file is not a database. Propagates I/O errors. */
 export function readDatabaseFacts(path: string): DatabaseFacts | undefined {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
   try {
     const reader = new BboltReader(file);
     const get = (bucket: string, key: string): Uint8Array | undefined =>
@@ -38,8 +38,6 @@ export function readDatabaseFacts(path: string): DatabaseFacts | undefined {
   } catch (error) {
     if (error instanceof BboltError) return undefined;
     throw error;
-  } finally {
-    file.close();
   }
 }
 

@@ -49,4 +49,6 @@ export class MemoryFile implements DiskFile {
   syncNow(): void {}
 
   close(): void {}
+
+  [Symbol.dispose](): void {}
 }

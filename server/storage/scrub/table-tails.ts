@@ -38,15 +38,11 @@ export class TableTails {
 
 /** Undefined for a table that is still being written. */
 async function checksumOf(path: string): Promise<number | undefined> {
-  const handle = await open(path, 'r');
-  try {
-    const { size } = await handle.stat();
-    const tail = Buffer.alloc(Math.min(size, TABLE_TAIL_BYTES));
-    await handle.read(tail, 0, tail.length, size - tail.length);
-    const checksum = tail.subarray(-MAGIC.length).equals(MAGIC) ? crc32(tail) : undefined;
-    freeBuffers([tail]);
-    return checksum;
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, 'r');
+  const { size } = await handle.stat();
+  const tail = Buffer.alloc(Math.min(size, TABLE_TAIL_BYTES));
+  await handle.read(tail, 0, tail.length, size - tail.length);
+  const checksum = tail.subarray(-MAGIC.length).equals(MAGIC) ? crc32(tail) : undefined;
+  freeBuffers([tail]);
+  return checksum;
 }

@@ -43,7 +43,7 @@ export async function verifyInSlices(
 
 /** `end`: the bytes written to the open segment, or the path of the segment that follows. */
 export function* verifySegment(path: string, end: number | string): FileSteps {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
   const sizeBytes = (): number => (typeof end === 'number' ? end : file.sizeBytes());
   const types: readonly number[] = Object.values(RecordType);
   try {
@@ -59,8 +59,6 @@ export function* verifySegment(path: string, end: number | string): FileSteps {
   } catch (error) {
     if (error instanceof WalError) return error.message;
     throw error;
-  } finally {
-    file.close();
   }
 }
 
@@ -68,25 +66,17 @@ const WHOLE_SEGMENT: RecordReaderOptions = { crc: 0, isLast: false, checked: tru
 
 /** A segment begins with the running checksum of all before it. */
 function firstCrcOf(path: string): number {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
-  try {
-    const reader = new RecordReader(file, WHOLE_SEGMENT);
-    reader.next();
-    return reader.crc;
-  } finally {
-    file.close();
-  }
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
+  const reader = new RecordReader(file, WHOLE_SEGMENT);
+  reader.next();
+  return reader.crc;
 }
 
 /** A log or manifest of RocksDB. Its end may be torn, since it is being written. */
 export function* verifyRecordLog(path: string): FileSteps {
-  const log = new RecordLog(path, 0);
-  try {
-    while (log.next() !== undefined) yield log.goodBytes;
-    return log.end === 'damaged' ? `checksum mismatch after offset ${log.goodBytes}` : undefined;
-  } finally {
-    log.close();
-  }
+  using log = new RecordLog(path, 0);
+  while (log.next() !== undefined) yield log.goodBytes;
+  return log.end === 'damaged' ? `checksum mismatch after offset ${log.goodBytes}` : undefined;
 }
 
 /** Our file CURRENT, which names a generation, or RocksDB's, which names a manifest. */

@@ -185,16 +185,12 @@ export class SnapDirectory {
   }
 
   #read(path: string): Uint8Array {
-    const file = this.fileSystem.open(path, 'read');
-    try {
-      const sizeBytes = file.sizeBytes();
-      if (sizeBytes > SNAP_FILE_BYTES_MAX) throw new SnapError(`snap: ${sizeBytes} bytes`);
-      const bytes = new Uint8Array(sizeBytes);
-      file.read(bytes, 0);
-      return bytes;
-    } finally {
-      file.close();
-    }
+    using file = this.fileSystem.open(path, 'read');
+    const sizeBytes = file.sizeBytes();
+    if (sizeBytes > SNAP_FILE_BYTES_MAX) throw new SnapError(`snap: ${sizeBytes} bytes`);
+    const bytes = new Uint8Array(sizeBytes);
+    file.read(bytes, 0);
+    return bytes;
   }
 
   #removeLater(name: string): void {

@@ -79,22 +79,18 @@ export class CommittedReader {
 
   /** Returns false at the end of the segment. */
   #readRecords(path: string, cursor: Cursor, last: LogStart, into: Entry[]): boolean {
-    const file = this.#fileSystem.open(path, 'read');
-    try {
-      const reader = new RecordReader(file, { crc: cursor.crc, isLast: false, checked: true });
-      reader.offset = cursor.offset;
-      const endOffset = cursor.offset + READ_BLOCK_BYTES;
-      while (cursor.nextIndex <= last.index && reader.offset < endOffset) {
-        if (reader.next() !== 'record') return false;
-        const count = committedCount(cursor, reader, last);
-        for (const entry of cursor.pending.splice(0, count)) into.push(entry);
-        cursor.nextIndex += count;
-      }
-      Object.assign(cursor, { offset: reader.offset, crc: reader.crc });
-      return true;
-    } finally {
-      file.close();
+    using file = this.#fileSystem.open(path, 'read');
+    const reader = new RecordReader(file, { crc: cursor.crc, isLast: false, checked: true });
+    reader.offset = cursor.offset;
+    const endOffset = cursor.offset + READ_BLOCK_BYTES;
+    while (cursor.nextIndex <= last.index && reader.offset < endOffset) {
+      if (reader.next() !== 'record') return false;
+      const count = committedCount(cursor, reader, last);
+      for (const entry of cursor.pending.splice(0, count)) into.push(entry);
+      cursor.nextIndex += count;
     }
+    Object.assign(cursor, { offset: reader.offset, crc: reader.crc });
+    return true;
   }
 
   #segments(): SegmentName[] {

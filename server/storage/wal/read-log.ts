@@ -72,19 +72,15 @@ export function readLog(
   let end: LogEnd | undefined;
   segments.forEach((segment, position) => {
     const isLast = position === segments.length - 1;
-    const file = fileSystem.open(`${directory}/${segment.name}`, 'read');
-    try {
-      const reader = new RecordReader(file, { crc, isLast, checked: true });
-      const outcome = log.replay(reader, file.path);
-      const isWhole = outcome === 'end' && reader.offset > 0;
-      if (!isWhole && !isLast) {
-        throw new WalError('unexpectedEof', `${file.path}, offset ${reader.offset}`);
-      }
-      crc = reader.crc;
-      end = { segment, offset: reader.offset, crc, torn: outcome === 'torn' };
-    } finally {
-      file.close();
+    using file = fileSystem.open(`${directory}/${segment.name}`, 'read');
+    const reader = new RecordReader(file, { crc, isLast, checked: true });
+    const outcome = log.replay(reader, file.path);
+    const isWhole = outcome === 'end' && reader.offset > 0;
+    if (!isWhole && !isLast) {
+      throw new WalError('unexpectedEof', `${file.path}, offset ${reader.offset}`);
     }
+    crc = reader.crc;
+    end = { segment, offset: reader.offset, crc, torn: outcome === 'torn' };
   });
   if (end === undefined) throw new WalError('fileNotFound', directory);
   return log.finish(end, directory);
@@ -96,14 +92,10 @@ export function isLogEnd(fileSystem: FileSystem, directory: string, end: LogEnd)
   if (end.torn) return false;
   const last = listSegments(fileSystem, directory, SILENT_LOGGER).at(-1);
   if (last?.name !== end.segment.name) return false;
-  const file = fileSystem.open(`${directory}/${last.name}`, 'read');
-  try {
-    const frame = new Uint8Array(FRAME_BYTES);
-    file.read(frame, end.offset);
-    return frame.every((byte) => byte === 0);
-  } finally {
-    file.close();
-  }
+  using file = fileSystem.open(`${directory}/${last.name}`, 'read');
+  const frame = new Uint8Array(FRAME_BYTES);
+  file.read(frame, end.offset);
+  return frame.every((byte) => byte === 0);
 }
 
 /** A record whose frame and CRC are right but whose content does not parse is a damaged log too. */
@@ -281,7 +273,7 @@ function readMarks(
 ): { readonly snapshots: WalSnapshot[]; readonly commit: number | undefined } {
   const snapshots: WalSnapshot[] = [];
   let commit: number | undefined;
-  const file = fileSystem.open(path, 'read');
+  using file = fileSystem.open(path, 'read');
   try {
     // The last segment may end in a torn write, which only the CRC reveals. Anything after it is
     // ignored.
@@ -295,8 +287,6 @@ function readMarks(
     }
   } catch (error) {
     throw asWalError(error, path);
-  } finally {
-    file.close();
   }
   return { snapshots, commit };
 }

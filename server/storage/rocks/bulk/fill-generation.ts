@@ -48,13 +48,9 @@ export class GenerationFiller {
   }
 
   async importFile(path: string): Promise<void> {
-    const file = NODE_FILE_SYSTEM.open(path, 'read');
-    try {
-      const reader = new BboltReader(file);
-      await this.importBuckets(bucketsOf(reader, reader.bucketNames()));
-    } finally {
-      file.close();
-    }
+    using file = NODE_FILE_SYSTEM.open(path, 'read');
+    const reader = new BboltReader(file);
+    await this.importBuckets(bucketsOf(reader, reader.bucketNames()));
   }
 
   /** Completes a generation whose revisions were added one by one. */

@@ -117,7 +117,7 @@ function readLog(
   file: string,
   { name, number, buffer }: { name: string; number: number; buffer: Buffer },
 ): LogSummary {
-  const log = new RecordLog(file, BATCH_HEAD_BYTES, buffer);
+  using log = new RecordLog(file, BATCH_HEAD_BYTES, buffer);
   let first: number | undefined;
   let next: number | undefined;
   let goodBytes = 0;
@@ -125,20 +125,16 @@ function readLog(
   const summary = (end: LogSummary['end']): LogSummary => {
     return { name, number, end, goodBytes, tailStart: Math.min(...starts), first, next };
   };
-  try {
-    for (let i = 0, record = log.next(); record !== undefined; i++, record = log.next()) {
-      const isBatch = record.length === BATCH_HEAD_BYTES;
-      const sequence = isBatch ? record.readUInt32LE(4) * 2 ** 32 + record.readUInt32LE(0) : -1;
-      if (!isBatch || (next !== undefined && sequence !== next)) {
-        return summary('damaged');
-      }
-      first ??= sequence;
-      next = sequence + record.readUInt32LE(8);
-      starts[i % TAIL_RECORDS] = goodBytes;
-      goodBytes = log.goodBytes;
+  for (let i = 0, record = log.next(); record !== undefined; i++, record = log.next()) {
+    const isBatch = record.length === BATCH_HEAD_BYTES;
+    const sequence = isBatch ? record.readUInt32LE(4) * 2 ** 32 + record.readUInt32LE(0) : -1;
+    if (!isBatch || (next !== undefined && sequence !== next)) {
+      return summary('damaged');
     }
-    return summary(log.end);
-  } finally {
-    log.close();
+    first ??= sequence;
+    next = sequence + record.readUInt32LE(8);
+    starts[i % TAIL_RECORDS] = goodBytes;
+    goodBytes = log.goodBytes;
   }
+  return summary(log.end);
 }

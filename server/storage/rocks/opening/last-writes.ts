@@ -46,19 +46,15 @@ export class LastWrites {
 
   #find(name: string, start: number, end: number, key: Uint8Array): Uint8Array | undefined {
     if (start >= end) return undefined;
-    const log = new RecordLog(path.join(this.#directory, name), Number.POSITIVE_INFINITY);
-    try {
-      log.skipTo(start);
-      let value: Uint8Array | undefined;
-      while (log.goodBytes < end) {
-        const batch = log.next();
-        if (batch === undefined) break;
-        value = lastPut(new Fields(batch.subarray(BATCH_HEAD_BYTES)), this.#column, key) ?? value;
-      }
-      return value;
-    } finally {
-      log.close();
+    using log = new RecordLog(path.join(this.#directory, name), Number.POSITIVE_INFINITY);
+    log.skipTo(start);
+    let value: Uint8Array | undefined;
+    while (log.goodBytes < end) {
+      const batch = log.next();
+      if (batch === undefined) break;
+      value = lastPut(new Fields(batch.subarray(BATCH_HEAD_BYTES)), this.#column, key) ?? value;
     }
+    return value;
   }
 }
 

@@ -89,20 +89,16 @@ export class Manifest {
   /** Reads a manifest up to a torn edit, as RocksDB does. Throws FormatError and I/O errors. */
   static read(file: string, number: number): Manifest {
     const manifest = new Manifest(number);
-    const log = new RecordLog(file, MANIFEST_EDIT_BYTES_MAX);
-    try {
-      for (let edit = log.next(); edit !== undefined; edit = log.next()) {
-        manifest.#apply(decodeEdit(edit));
-      }
-      manifest.goodBytes = log.goodBytes;
-      manifest.hasHole = log.end === 'damaged' && log.hasEmptySector();
-      if (log.end === 'damaged' && !(manifest.hasHole && log.goodBytes > 0)) {
-        throw new FormatError(`damaged at byte ${log.goodBytes}`);
-      }
-      if (log.goodBytes === 0) throw new FormatError('empty');
-    } finally {
-      log.close();
+    using log = new RecordLog(file, MANIFEST_EDIT_BYTES_MAX);
+    for (let edit = log.next(); edit !== undefined; edit = log.next()) {
+      manifest.#apply(decodeEdit(edit));
     }
+    manifest.goodBytes = log.goodBytes;
+    manifest.hasHole = log.end === 'damaged' && log.hasEmptySector();
+    if (log.end === 'damaged' && !(manifest.hasHole && log.goodBytes > 0)) {
+      throw new FormatError(`damaged at byte ${log.goodBytes}`);
+    }
+    if (log.goodBytes === 0) throw new FormatError('empty');
     return manifest;
   }
 

@@ -102,7 +102,7 @@ export class RecordLog {
     return false;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     closeSync(this.#descriptor);
   }
 

@@ -52,15 +52,11 @@ export async function importSnapshot(store: RocksBackend, file: string): Promise
 
 /** Throws BboltError if the file is not a database. */
 function inspectDatabase(file: string): { readonly sizeBytes: number; readonly pays: boolean } {
-  const opened = NODE_FILE_SYSTEM.open(file, 'read');
-  try {
-    const reader = new BboltReader(opened);
-    const sizeBytes = reader.meta.pageCount * reader.meta.pageSize;
-    if (sizeBytes < COMPRESSED_STORE_BYTES_MIN) return { sizeBytes, pays: false };
-    return { sizeBytes, pays: paysFor(reader.sample(utf8Bytes('key'), SAMPLED_LEAVES), sizeBytes) };
-  } finally {
-    opened.close();
-  }
+  using opened = NODE_FILE_SYSTEM.open(file, 'read');
+  const reader = new BboltReader(opened);
+  const sizeBytes = reader.meta.pageCount * reader.meta.pageSize;
+  if (sizeBytes < COMPRESSED_STORE_BYTES_MIN) return { sizeBytes, pays: false };
+  return { sizeBytes, pays: paysFor(reader.sample(utf8Bytes('key'), SAMPLED_LEAVES), sizeBytes) };
 }
 
 /** Receives each record of a streamed database. A record is valid only during the call. */

@@ -50,16 +50,12 @@ export async function* sendFiles(
   yield MAGIC;
   for (const { name, sizeBytes } of files) {
     yield headOf(name, sizeBytes);
-    const file = await open(path.join(directory, name), 'r');
-    try {
-      for (let at = 0; at < sizeBytes;) {
-        const { bytesRead } = await file.read(piece, 0, Math.min(pieceBytes, sizeBytes - at), at);
-        if (bytesRead === 0) throw new Error(`${name} ends after ${at} of ${sizeBytes} bytes`);
-        at += bytesRead;
-        yield piece.subarray(0, bytesRead);
-      }
-    } finally {
-      await file.close();
+    await using file = await open(path.join(directory, name), 'r');
+    for (let at = 0; at < sizeBytes;) {
+      const { bytesRead } = await file.read(piece, 0, Math.min(pieceBytes, sizeBytes - at), at);
+      if (bytesRead === 0) throw new Error(`${name} ends after ${at} of ${sizeBytes} bytes`);
+      at += bytesRead;
+      yield piece.subarray(0, bytesRead);
     }
     await rm(path.join(directory, name));
   }

@@ -290,4 +290,6 @@ class MemoryFile implements DiskFile {
   }
 
   close(): void {}
+
+  [Symbol.dispose](): void {}
 }
