@@ -112,7 +112,7 @@ export class ReceivedDatabases<Sink extends RecordSink> {
     let sizeBytes = 0;
     let filledMs = 0;
     const fill = async (empty: Generation): Promise<void> => {
-      sizeBytes = await importStream(empty, chunks, sink);
+      sizeBytes = await importStream(empty, chunks, leafBytes, sink);
       filledMs = performance.now();
     };
     const generation = await this.#store.replacer.build(fill, paysForStream(head, leafBytes));

@@ -75,9 +75,10 @@ export function paysForStream(head: Uint8Array, sizeBytes: number): boolean {
 export async function importStream(
   empty: Generation,
   body: AsyncIterable<Uint8Array>,
+  expectedBytes: number,
   sink?: RecordSink,
 ): Promise<number> {
-  const thread = await StoreThread.open(empty, empty, Number.POSITIVE_INFINITY);
+  const thread = await StoreThread.open(empty, empty, expectedBytes);
   const reader = new BboltStreamReader(([key, value]) =>
     sink?.add({ main: mainOf(key), sub: subOf(key), tombstone: isTombstoneKey(key), value }),
   );
