@@ -76,7 +76,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
   },
   'server/http': {
     values: [...lib('base proto process'), ...server('node v2')],
-    types: server('apply'),
+    types: server('apply rpc'),
   },
   'server/listen': {
     values: [...lib('base process'), ...server('http2')],

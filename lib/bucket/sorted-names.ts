@@ -2,6 +2,7 @@
 // half a million, so they are sorted in small batches, which are packed and later merged.
 
 import { at } from '../base/assert.ts';
+import { countBefore } from '../base/count-before.ts';
 import { nextTurn } from '../process/real-timers.ts';
 import type { StoredFile } from './bucket.ts';
 import { SORT_BATCH_NAMES, SORTED_FILES_PER_TURN } from './limits.ts';
@@ -31,13 +32,8 @@ export class NameSorter {
     const advance = (batch: Batch): void => {
       const name = batch.next().value;
       if (name === undefined) return;
-      let [low, high] = [0, fronts.length];
-      while (low < high) {
-        const middle = (low + high) >>> 1;
-        if (at(fronts, middle).name > name) low = middle + 1;
-        else high = middle;
-      }
-      fronts.splice(low, 0, { name, batch });
+      const place = countBefore(fronts.length, (i) => at(fronts, i).name > name);
+      fronts.splice(place, 0, { name, batch });
     };
     [...this.#batches.splice(0), this.#names.sort().values()].forEach(advance);
     for (let front = fronts.pop(); front !== undefined; front = fronts.pop()) {

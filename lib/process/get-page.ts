@@ -1,7 +1,9 @@
 // Fetches a page, such as a member's metrics. Unlike `fetch`, it takes client certificates and Unix
 // sockets, and resolves names as all other calls do.
+
 import { get as getPlain, type IncomingMessage, type RequestOptions } from 'node:http';
 import { get as getSecure } from 'node:https';
+import { readAtMost } from '../base/byte-streams.ts';
 import { PAGE_BYTES_MAX } from './limits.ts';
 import { type DialSettings, dialOptions } from './tls-options.ts';
 
@@ -23,12 +25,7 @@ export async function getPage(
         : getPlain(url, options, resolve);
     request.on('error', reject);
   });
-  const parts: Buffer[] = [];
-  let sizeBytes = 0;
-  for await (const part of response) {
-    sizeBytes += part.length;
-    if (sizeBytes > PAGE_BYTES_MAX) throw new Error(`${url} is over ${PAGE_BYTES_MAX} bytes long`);
-    parts.push(part);
-  }
-  return { status: response.statusCode ?? 0, body: Buffer.concat(parts) };
+  const body = await readAtMost(response, PAGE_BYTES_MAX);
+  if (body === undefined) throw new Error(`${url} is over ${PAGE_BYTES_MAX} bytes long`);
+  return { status: response.statusCode ?? 0, body: Buffer.from(body.buffer) };
 }

@@ -3,6 +3,7 @@
 
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip, createGzip } from 'node:zlib';
+import { peek } from '../base/byte-streams.ts';
 import { GZIP_CHUNK_BYTES, GZIP_LEVEL } from './limits.ts';
 
 type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
@@ -33,21 +34,11 @@ export async function* gunzipped(
   stored: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   const source = stored[Symbol.asyncIterator]();
-  const first: Uint8Array[] = [];
-  const all = async function* (): AsyncGenerator<Uint8Array> {
-    yield* first;
-    yield* { [Symbol.asyncIterator]: () => source };
-  };
   try {
-    for (let sizeBytes = 0; sizeBytes < MAGIC.length;) {
-      const next = await source.next();
-      if (next.done === true) break;
-      sizeBytes += next.value.length;
-      first.push(next.value);
-    }
-    if (!isGzip(Buffer.concat(first, MAGIC.length))) return yield* all();
+    const { head, chunks } = await peek(source, MAGIC.length);
+    if (!isGzip(head)) return yield* chunks;
     const gunzip = createGunzip({ chunkSize: GZIP_CHUNK_BYTES });
-    yield* pipeline(Readable.from(all(), { objectMode: false }), gunzip, () => undefined);
+    yield* pipeline(Readable.from(chunks, { objectMode: false }), gunzip, () => undefined);
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && String(cause.code).startsWith('Z_')))
       throw cause;

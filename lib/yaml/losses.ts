@@ -3,6 +3,7 @@
 
 import { EVENT_ID, type Event, getScalarValue, parseEvents, SCALAR_STYLE } from 'js-yaml';
 import { at } from '../base/assert.ts';
+import { countBefore } from '../base/count-before.ts';
 import { firstDocument, indentOpenLines } from './yaml.ts';
 
 export interface Loss {
@@ -117,15 +118,7 @@ function* repeatedKeys(
 
 function lineFinder(source: string): (offset: number) => number {
   const ends = [...source.matchAll(/\r\n?|\n/g)].map(({ index }) => index);
-  return (offset) => {
-    let [low, high] = [0, ends.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (at(ends, middle) < offset) low = middle + 1;
-      else high = middle;
-    }
-    return low + 1;
-  };
+  return (offset) => 1 + countBefore(ends.length, (i) => at(ends, i) < offset);
 }
 
 function oneLine(text: string): string {

@@ -4,7 +4,7 @@
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { sizeAlarmMember, writeAlarmMember } from '../../lib/proto/gen/rpc.ts';
+import { encodeAlarmMember } from '../../lib/proto/gen/rpc.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 
 /** etcdserverpb.AlarmType NONE. It is never raised; in a query it means all types. */
@@ -38,7 +38,7 @@ export class AlarmStore {
     if (known !== undefined) return known;
     const raised = { memberId, alarm };
     this.#alarms.push(raised);
-    this.#backend.put('alarm', encodeAlarm(raised), EMPTY_BYTES);
+    this.#backend.put('alarm', encodeAlarmMember(raised), EMPTY_BYTES);
     return raised;
   }
 
@@ -47,7 +47,7 @@ export class AlarmStore {
     const known = this.#find(memberId, alarm);
     if (known === undefined) return undefined;
     this.#alarms = this.#alarms.filter((one) => one !== known);
-    this.#backend.delete('alarm', encodeAlarm(known));
+    this.#backend.delete('alarm', encodeAlarmMember(known));
     return known;
   }
 
@@ -72,13 +72,6 @@ export class AlarmStore {
   #find(memberId: bigint, alarm: number): Alarm | undefined {
     return this.#alarms.find((one) => one.memberId === memberId && one.alarm === alarm);
   }
-}
-
-/** Returns the key of an alarm. */
-export function encodeAlarm(alarm: Alarm): Uint8Array {
-  const key = new Uint8Array(sizeAlarmMember(alarm));
-  writeAlarmMember(alarm, key, 0);
-  return key;
 }
 
 /** Reads the key of an alarm. Throws AlarmRecordError. */

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { equalBytes } from '../../lib/base/bytes.ts';
+import { concatBytes, equalBytes } from '../../lib/base/bytes.ts';
 import type { Bucket, BucketFailure } from '../../lib/bucket/bucket.ts';
 import { isEncryptedName } from '../../lib/bucket/encrypted-bucket.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
@@ -52,14 +52,7 @@ export async function readBytes(bucket: Bucket, name: string): Promise<Uint8Arra
 
 export async function joined(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   // Not node:stream/consumers, whose Blob makes two more copies of a segment.
-  const pieces: Uint8Array[] = [];
-  for await (const piece of source) pieces.push(piece);
-  const bytes = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
+  const bytes = concatBytes(await Array.fromAsync(source));
   noteBuffers(2 * bytes.length);
   return bytes;
 }
@@ -69,8 +62,6 @@ export function isFailure(error: unknown, failure: BucketFailure): boolean {
   return error instanceof Error && 'failure' in error && error.failure === failure;
 }
 
-export async function namesOf(bucket: Bucket, prefix: string): Promise<string[]> {
-  const names: string[] = [];
-  for await (const { name } of bucket.list(prefix)) names.push(name);
-  return names;
+export function namesOf(bucket: Bucket, prefix: string): Promise<string[]> {
+  return Array.fromAsync(bucket.list(prefix), ({ name }) => name);
 }

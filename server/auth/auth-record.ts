@@ -3,7 +3,10 @@
 
 import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { sizeRole, sizeUser, writeRole, writeUser } from '../../lib/proto/gen/auth.ts';
+import {
+  encodeRole as encodeStoredRole,
+  encodeUser as encodeStoredUser,
+} from '../../lib/proto/gen/auth.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 import type { Permission } from './types.ts';
 
@@ -34,10 +37,7 @@ export class AuthRecordError extends Error {
 }
 
 export function encodeUser({ name, password, roles, options }: User): Uint8Array {
-  const user = { name: utf8Bytes(name), password, roles, options };
-  const record = new Uint8Array(sizeUser(user));
-  writeUser(user, record, 0);
-  return record;
+  return encodeStoredUser({ name: utf8Bytes(name), password, roles, options });
 }
 
 /** Throws AuthRecordError. */
@@ -53,10 +53,7 @@ export function decodeUser(bytes: Uint8Array): User {
 }
 
 export function encodeRole({ name, permissions }: Role): Uint8Array {
-  const role = { name: utf8Bytes(name), keyPermission: permissions };
-  const record = new Uint8Array(sizeRole(role));
-  writeRole(role, record, 0);
-  return record;
+  return encodeStoredRole({ name: utf8Bytes(name), keyPermission: permissions });
 }
 
 /** Throws AuthRecordError. */

@@ -10,6 +10,7 @@ import {
   utf8Bytes,
   utf8Text,
 } from '../../lib/base/bytes.ts';
+import { countBefore } from '../../lib/base/count-before.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import {
   AuthRecordError,
@@ -378,14 +379,11 @@ function withoutRole(user: User, role: string): User {
 /** Inserts in byte order, as Go does. JavaScript's string order differs above U+FFFF. */
 function withRole(roles: readonly string[], added: string): string[] {
   const bytes = utf8Bytes(added);
-  let low = 0;
-  let high = roles.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(utf8Bytes(roles[middle] as string), bytes) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return roles.toSpliced(low, 0, added);
+  const place = countBefore(
+    roles.length,
+    (i) => compareBytes(utf8Bytes(roles[i] as string), bytes) < 0,
+  );
+  return roles.toSpliced(place, 0, added);
 }
 
 function revisionOf(bytes: Uint8Array | undefined): number {

@@ -2,6 +2,7 @@
 // server/auth/store.go RoleGrantPermission.
 
 import { compareBytes, copyBytes, EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
+import { countBefore } from '../../lib/base/count-before.ts';
 import type { KeyRange } from './key-ranges.ts';
 import type { Permission } from './types.ts';
 
@@ -28,14 +29,10 @@ export function withPermission(
 
 /** Returns the index of the first permission whose key is not smaller. */
 function placeOf(permissions: readonly Permission[], key: Uint8Array): number {
-  let low = 0;
-  let high = permissions.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(permissions[middle]?.key ?? EMPTY_BYTES, key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(
+    permissions.length,
+    (i) => compareBytes(permissions[i]?.key ?? EMPTY_BYTES, key) < 0,
+  );
 }
 
 /** Removes the permissions for exactly this range. */

@@ -1,22 +1,16 @@
 // Finds this machine's address, which is advertised by default when a member listens on 0.0.0.0.
 // etcd: pkg/netutil/routes_linux.go takes the address of the interface that holds the default
 // route.
-import { readFileSync } from 'node:fs';
+
 import { networkInterfaces } from 'node:os';
+import { systemText } from '../../lib/process/system-text.ts';
 
 const ROUTES = '/proc/net/route';
 const ANYWHERE = '00000000';
 
 /** The IPv4 address of the default route's interface, or undefined if unavailable. */
 export function findDefaultHost(): string | undefined {
-  let routes: string;
-  try {
-    routes = readFileSync(ROUTES, 'latin1');
-  } catch {
-    // Not Linux, or /proc is hidden. The caller keeps the configured address.
-    return undefined;
-  }
-  const device = defaultDevice(routes);
+  const device = defaultDevice(systemText(ROUTES));
   if (device === undefined) return undefined;
   return networkInterfaces()[device]?.find((address) => address.family === 'IPv4')?.address;
 }

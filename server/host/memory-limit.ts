@@ -2,10 +2,11 @@
 // usual place, and so misses the limit of a Pod or a systemd slice. It also takes a soft limit,
 // which the kernel does not enforce, for the limit.
 
-import { readFileSync, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { diskSpaceSync } from '../../lib/process/disk-space.ts';
+import { systemText } from '../../lib/process/system-text.ts';
 
 /** Returns '' for a file that cannot be read. */
 export type ReadText = (path: string) => string;
@@ -24,7 +25,7 @@ export function systemMemoryBytes(): number {
 }
 
 /** The lowest limit of this process's cgroup and its ancestors; Infinity without one. */
-export function cgroupLimitBytes(read: ReadText = readText): number {
+export function cgroupLimitBytes(read: ReadText = systemText): number {
   const [own, ...ancestors] = memoryCgroups(read);
   // With cgroup v1, an ancestor may be set to leave its children uncounted.
   const counting = ancestors.filter(
@@ -39,7 +40,7 @@ export function cgroupLimitBytes(read: ReadText = readText): number {
 }
 
 /** The folders of this process's memory cgroup and of its visible ancestors, innermost first. */
-export function memoryCgroups(read: ReadText = readText): string[] {
+export function memoryCgroups(read: ReadText = systemText): string[] {
   const groups = read('/proc/self/cgroup');
   const v1 = /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)/m.exec(groups)?.[1];
   const own = v1 ?? /^0::(.*)/m.exec(groups)?.[1];
@@ -69,12 +70,4 @@ export function memoryVolumeBytes(path: string): number {
 
 function unescaped(field: string): string {
   return field.replace(/\\(\d{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8)));
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

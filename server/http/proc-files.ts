@@ -1,5 +1,7 @@
 // Reads process statistics from /proc. On systems other than Linux, the results are undefined.
-import { readdirSync, readFileSync } from 'node:fs';
+
+import { readdirSync } from 'node:fs';
+import { systemText } from '../../lib/process/system-text.ts';
 
 /** Open file descriptors. */
 export function openFileDescriptors(): number | undefined {
@@ -13,7 +15,7 @@ export function openFileDescriptors(): number | undefined {
 
 /** Soft limit of open files; undefined when there is none or it is not known. */
 export function fileDescriptorLimit(): number | undefined {
-  const match = /^Max open files\s+(\d+)/m.exec(read('/proc/self/limits') ?? '');
+  const match = /^Max open files\s+(\d+)/m.exec(systemText('/proc/self/limits'));
   return match === null ? undefined : Number(match[1]);
 }
 
@@ -24,8 +26,8 @@ export interface ProcessSizes {
 
 /** Address space and threads. */
 export function processSizes(): ProcessSizes | undefined {
-  const status = read('/proc/self/status');
-  if (status === undefined) return undefined;
+  const status = systemText('/proc/self/status');
+  if (status === '') return undefined;
   const virtualKib = Number(/^VmSize:\s+(\d+) kB/m.exec(status)?.[1] ?? 0);
   const threadCount = Number(/^Threads:\s+(\d+)/m.exec(status)?.[1] ?? 0);
   return { virtualBytes: virtualKib * 1024, threadCount };
@@ -38,7 +40,7 @@ export interface NetworkBytes {
 
 /** Bytes through the network namespace of the process. */
 export function networkBytes(): NetworkBytes | undefined {
-  const lines = (read('/proc/self/net/netstat') ?? '').split('\n');
+  const lines = systemText('/proc/self/net/netstat').split('\n');
   const names = lines.find((line) => line.startsWith('IpExt: In'))?.split(' ') ?? [];
   const values = lines.findLast((line) => line.startsWith('IpExt:'))?.split(' ') ?? [];
   const received = values[names.indexOf('InOctets')];
@@ -47,16 +49,8 @@ export function networkBytes(): NetworkBytes | undefined {
   return { received: Number(received), sent: Number(sent) };
 }
 
-function read(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return undefined;
-  }
-}
-
 /** How long this thread has run or waited for a processor. */
 export function runnableSeconds(): number | undefined {
-  const [runNs, waitNs = 0] = (read('/proc/thread-self/schedstat') ?? '').split(' ').map(Number);
+  const [runNs, waitNs = 0] = systemText('/proc/thread-self/schedstat').split(' ').map(Number);
   return runNs ? (runNs + waitNs) / 1e9 : undefined;
 }

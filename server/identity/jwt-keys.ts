@@ -6,6 +6,7 @@ import { statSync } from 'node:fs';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { stampOf } from '../../lib/process/file-stamp.ts';
 import { readNamedFile } from '../../lib/process/files.ts';
 import { checkOnePrivateKey, pemBlocks } from '../../lib/process/pem-blocks.ts';
 import { decodeText } from '../../lib/process/text-file.ts';
@@ -37,7 +38,7 @@ export class JwtKeys {
     this.#logger = logger;
     this.#checkedMs = clock.monotonicMs();
     try {
-      this.#stamp = this.#readStamp();
+      this.#stamp = stampOf(...filesOf(this.#options));
       this.#keys = readKeys(options);
     } catch (error) {
       if (error instanceof TokenOptionsError) throw error;
@@ -59,7 +60,7 @@ export class JwtKeys {
     if (nowMs - this.#checkedMs < KEY_FILES_CHECK_MS) return false;
     this.#checkedMs = nowMs;
     try {
-      const stamp = this.#readStamp();
+      const stamp = stampOf(...filesOf(this.#options));
       if (stamp === this.#stamp) return false;
       this.#keys = readKeys(this.#options);
       this.#stamp = stamp;
@@ -70,15 +71,6 @@ export class JwtKeys {
     }
     this.#logger.info('reloaded JWT keys', { keys: this.#keys.verifying.length });
     return true;
-  }
-
-  #readStamp(): string {
-    let stamp = '';
-    for (const path of filesOf(this.#options)) {
-      const stat = statSync(path, { bigint: true });
-      stamp += `${stat.ino}:${stat.mtimeNs}:${stat.size};`;
-    }
-    return stamp;
   }
 }
 

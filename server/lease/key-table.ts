@@ -13,7 +13,7 @@
 // Linear-time work (growing, compacting dead bytes) affects only one shard at a time.
 
 import { assert, must } from '../../lib/base/assert.ts';
-import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { compareBytes, EMPTY_BYTES, readWord } from '../../lib/base/bytes.ts';
 import type { Lease } from './lease.ts';
 import { KEY_SHARDS, KEYS_PER_SHARD_MAX } from './limits.ts';
 
@@ -116,13 +116,7 @@ class Shard {
   }
 
   #lengthAt(offset: number): number {
-    const { bytes } = this;
-    return (
-      (bytes[offset] as number) |
-      ((bytes[offset + 1] as number) << 8) |
-      ((bytes[offset + 2] as number) << 16) |
-      ((bytes[offset + 3] as number) << 24)
-    );
+    return readWord(this.bytes, offset);
   }
 
   #equals(place: number, key: Uint8Array): boolean {

@@ -1,8 +1,9 @@
 // Encodes and decodes stored leases. The key is the ID as 8 big-endian bytes; the value is
 // leasepb.Lease {ID 1, TTL 2, RemainingTTL 3}. Decoding is by hand, to refuse unknown fields.
 
+import { uint64Bytes } from '../../lib/base/bytes.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { sizeLease, writeLease } from '../../lib/proto/gen/lease.ts';
+import { encodeLease } from '../../lib/proto/gen/lease.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 
 /** A stored lease is corrupt and cannot be decoded. */
@@ -19,16 +20,15 @@ export interface LeaseRecord {
 
 /** The key of a lease in its bucket. */
 export function leaseKey(id: bigint): Uint8Array {
-  const key = new Uint8Array(8);
-  new DataView(key.buffer).setBigInt64(0, id);
-  return key;
+  return uint64Bytes(id);
 }
 
 export function encodeLeaseRecord(record: LeaseRecord): Uint8Array {
-  const lease = { id: record.id, ttl: record.ttlSeconds, remainingTtl: record.remainingTtlSeconds };
-  const bytes = new Uint8Array(sizeLease(lease));
-  writeLease(lease, bytes, 0);
-  return bytes;
+  return encodeLease({
+    id: record.id,
+    ttl: record.ttlSeconds,
+    remainingTtl: record.remainingTtlSeconds,
+  });
 }
 
 /** Reads a stored lease. Throws LeaseRecordError. */

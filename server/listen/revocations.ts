@@ -2,12 +2,12 @@
 // changes. It is read apart from the certificates, so that a broken renewal delays no revocation.
 // etcd checks only at the handshake.
 
-import { statSync } from 'node:fs';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { chainOf } from '../../lib/process/certificate-checks.ts';
+import { stampOf } from '../../lib/process/file-stamp.ts';
 import { ownerAdvice } from '../../lib/process/files.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
@@ -122,9 +122,4 @@ export function readLists(path: string): RevokedSerials {
 
 function idsOf(leaf: DetailedPeerCertificate): Chain {
   return chainOf(leaf).map(idOf);
-}
-
-function stampOf(path: string): string {
-  const { ino, mtimeNs, size } = statSync(path, { bigint: true });
-  return `${ino}:${mtimeNs}:${size}`;
 }

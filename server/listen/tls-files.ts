@@ -3,11 +3,11 @@
 // half-written pair, the previous files stay in use.
 
 import { constants } from 'node:crypto';
-import { statSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { stampOf } from '../../lib/process/file-stamp.ts';
 import { ownerAdvice } from '../../lib/process/files.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { trusting } from '../../lib/process/tls-options.ts';
@@ -44,7 +44,7 @@ export class TlsFiles {
     this.#paths = [certFile, keyFile, trustedCaFile].filter((path) => path !== '');
     this.#checkedMs = clock.monotonicMs();
     try {
-      this.#stamp = this.#readStamp();
+      this.#stamp = stampOf(...this.#paths);
       this.#context = this.#readContext();
       this.revocations = crlFile === '' ? undefined : new Revocations(crlFile, clock, logger);
     } catch (cause) {
@@ -70,7 +70,7 @@ export class TlsFiles {
     if (nowMs - this.#checkedMs < TLS_FILES_CHECK_MS) return;
     this.#checkedMs = nowMs;
     try {
-      const stamp = this.#readStamp();
+      const stamp = stampOf(...this.#paths);
       if (stamp === this.#stamp) return;
       this.#context = this.#readContext();
       this.#stamp = stamp;
@@ -78,15 +78,6 @@ export class TlsFiles {
       const reason = messageOf(error) + ownerAdvice(error, 'the TLS files');
       this.#logger.warn('failed to reload TLS files, keeping those in use', { error: reason });
     }
-  }
-
-  #readStamp(): string {
-    let stamp = '';
-    for (const path of this.#paths) {
-      const stat = statSync(path, { bigint: true });
-      stamp += `${stat.ino}:${stat.mtimeNs}:${stat.size};`;
-    }
-    return stamp;
   }
 
   #readContext(): Context {

@@ -3,6 +3,7 @@
 // bytes of a freed block link to the next free block of its size class.
 
 import { assert } from '../../lib/base/assert.ts';
+import { readWord, writeWord } from '../../lib/base/bytes.ts';
 import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
 
 const UNIT_SHIFT = 3;
@@ -120,24 +121,6 @@ export class ArenaBlocks {
 
 export function offsetOf(ref: number): number {
   return (ref & OFFSET_MASK) << UNIT_SHIFT;
-}
-
-/** Four bytes, little endian. */
-export function writeWord(chunk: Uint8Array, at: number, word: number): void {
-  chunk[at] = word;
-  chunk[at + 1] = word >>> 8;
-  chunk[at + 2] = word >>> 16;
-  chunk[at + 3] = word >>> 24;
-}
-
-export function readWord(chunk: Uint8Array, at: number): number {
-  return (
-    ((chunk[at] as number) |
-      ((chunk[at + 1] as number) << 8) |
-      ((chunk[at + 2] as number) << 16) |
-      ((chunk[at + 3] as number) << 24)) >>>
-    0
-  );
 }
 
 /**

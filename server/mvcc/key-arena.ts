@@ -10,8 +10,9 @@
 //   prefix "/registry/pods/shop/web-"   <- 24 shared + "a1"     /registry/pods/shop/web-a1
 //                                       <- 20 shared + "db-0"   /registry/pods/shop/db-0
 
+import { readWord, writeWord } from '../../lib/base/bytes.ts';
 import { Slab } from '../../lib/base/slab.ts';
-import { ArenaBlocks, offsetOf, readWord, writeWord } from './arena-blocks.ts';
+import { ArenaBlocks, offsetOf } from './arena-blocks.ts';
 import {
   PREFIX_BYTES_MAX,
   PREFIX_GAIN_BYTES_MIN,

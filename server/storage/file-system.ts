@@ -62,10 +62,3 @@ export function syncDirectory(fileSystem: FileSystem, path: string): void {
     directory.close();
   }
 }
-
-/** The directory part of a path. */
-export function parentOf(path: string): string {
-  const slash = path.lastIndexOf('/');
-  if (slash < 0) return '.';
-  return slash === 0 ? '/' : path.slice(0, slash);
-}

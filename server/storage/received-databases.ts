@@ -3,7 +3,7 @@
 
 import { rm } from 'node:fs/promises';
 import type { Backend } from '../../lib/base/backend.ts';
-import { concatBytes } from '../../lib/base/bytes.ts';
+import { peek } from '../../lib/base/byte-streams.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
@@ -66,7 +66,7 @@ export class ReceivedDatabases<Sink extends RecordSink> {
     sink?: Sink,
   ): Promise<number> {
     const path = this.#pathOf(index);
-    const { head, chunks } = await peek(body, META_PAGES * PAGE_BYTES);
+    const { head, chunks } = await peek(body[Symbol.asyncIterator](), META_PAGES * PAGE_BYTES);
     const areFiles = isFileStream(head);
     if (!areFiles && readStreamMark(head) === undefined) {
       return receiveDatabase(chunks, path, mayRest, onSynced);
@@ -108,7 +108,10 @@ export class ReceivedDatabases<Sink extends RecordSink> {
   ): Promise<Built> {
     const leafBytes = (readStreamMark(metas) ?? 0) * PAGE_BYTES;
     const isLarge = leafBytes >= COMPRESSED_STORE_BYTES_MIN;
-    const { head, chunks } = await peek(body, isLarge ? SAMPLED_STREAM_BYTES : 0);
+    const { head, chunks } = await peek(
+      body[Symbol.asyncIterator](),
+      isLarge ? SAMPLED_STREAM_BYTES : 0,
+    );
     let sizeBytes = 0;
     let filledMs = 0;
     const fill = async (empty: Generation): Promise<void> => {
@@ -176,23 +179,4 @@ export class ReceivedDatabases<Sink extends RecordSink> {
   has(index: number): boolean {
     return this.#generations.has(index);
   }
-}
-
-/** At least `sizeBytes` of a body, if it has them, and the whole body again. */
-async function peek(
-  body: AsyncIterable<Uint8Array>,
-  sizeBytes: number,
-): Promise<{ head: Uint8Array; chunks: AsyncIterable<Uint8Array> }> {
-  const iterator = body[Symbol.asyncIterator]();
-  let head: Uint8Array = new Uint8Array(0);
-  while (head.length < sizeBytes) {
-    const next = await iterator.next();
-    if (next.done === true) break;
-    head = concatBytes([head, next.value]);
-  }
-  async function* chunks(): AsyncGenerator<Uint8Array> {
-    yield head;
-    yield* { [Symbol.asyncIterator]: () => iterator };
-  }
-  return { head, chunks: chunks() };
 }

@@ -184,8 +184,12 @@ export class SnapshotExports {
       const source = await openSource(abort);
       if (signal.aborted) await source.close();
       signal.throwIfAborted();
-      const logged = withProgress(source, this.#deps.logger);
-      const exported = new OpenExport(logged, performance.now() - startMs, signal);
+      const exported = new OpenExport(
+        source,
+        performance.now() - startMs,
+        signal,
+        this.#deps.logger,
+      );
       void exported.whenClosed.then(release);
       return exported;
     } catch (error) {
@@ -202,52 +206,42 @@ async function convert(store: RocksBackend): Promise<void> {
   if (store.hasOldLayout) await store.garbage.remove();
 }
 
-function withProgress(source: ExportSource, logger: Logger): ExportSource {
-  const { totalBytes } = source;
-  const progress = new Progress(performance.now());
-  let readBytes = 0;
-  return {
-    totalBytes,
-    digest: source.digest?.bind(source),
-    close: () => source.close(),
-    read: async (sizeBytes) => {
-      const piece = await source.read(sizeBytes);
-      readBytes += piece.length;
-      const report = progress.report(readBytes / totalBytes, performance.now());
-      if (report !== undefined) logger.info('still sending a database snapshot', report);
-      return piece;
-    },
-  };
-}
-
 class OpenExport implements SnapshotBytes {
   readonly totalBytes: number;
   readonly madeMs: number;
   readonly digest: ExportSource['digest'];
   readonly #source: ExportSource;
   readonly #signal: AbortSignal;
+  readonly #logger: Logger;
+  readonly #progress: Progress = new Progress(performance.now());
+  #readBytes = 0;
   readonly #closed: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Resolves after cleanup. */
   readonly whenClosed: Promise<void> = this.#closed.promise;
   #closing: Promise<void> | undefined = undefined;
 
   /** An abort closes the export, and later reads throw its reason. */
-  constructor(source: ExportSource, madeMs: number, signal: AbortSignal) {
+  constructor(source: ExportSource, madeMs: number, signal: AbortSignal, logger: Logger) {
     this.totalBytes = source.totalBytes;
-    this.digest = source.digest;
+    this.digest = source.digest?.bind(source);
     this.madeMs = madeMs;
     this.#source = source;
     this.#signal = signal;
+    this.#logger = logger;
     // Explicit callers of `close` still get the error.
     signal.addEventListener('abort', () => void this.close().catch(nothing), { once: true });
   }
 
   async read(sizeBytes: number): Promise<Uint8Array> {
     this.#signal.throwIfAborted();
-    return this.#source.read(sizeBytes).catch((error: unknown) => {
+    const piece = await this.#source.read(sizeBytes).catch((error: unknown) => {
       this.#signal.throwIfAborted();
       throw error;
     });
+    this.#readBytes += piece.length;
+    const report = this.#progress.report(this.#readBytes / this.totalBytes, performance.now());
+    if (report !== undefined) this.#logger.info('still sending a database snapshot', report);
+    return piece;
   }
 
   async *chunks(): AsyncGenerator<Uint8Array> {

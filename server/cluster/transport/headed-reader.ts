@@ -2,6 +2,7 @@
 // Optimized for thousands of small, similar messages per second.
 
 import { concatBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { hasPrefix } from '../../../lib/base/has-prefix.ts';
 import { HEADS_REMEMBERED_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 
@@ -91,7 +92,7 @@ export class HeadedReader<H extends Head> {
   #nextHead(): H | undefined {
     if (this.#isForeign || this.#offset >= this.#bytes.length) return undefined;
     for (const known of this.#known) {
-      if (!startsWithAt(this.#bytes, this.#offset, known.bytes)) continue;
+      if (!hasPrefix(this.#bytes, known.bytes, this.#offset)) continue;
       this.#headEnd = this.#offset + known.bytes.length;
       this.#head = known.head;
       return known.head;
@@ -120,14 +121,8 @@ export class HeadedReader<H extends Head> {
     const bytes = this.#bytes;
     const first = HEAD_END[0] as number;
     for (let at = bytes.indexOf(first, this.#offset); at >= 0; at = bytes.indexOf(first, at + 1)) {
-      if (startsWithAt(bytes, at, HEAD_END)) return at + HEAD_END.length;
+      if (hasPrefix(bytes, HEAD_END, at)) return at + HEAD_END.length;
     }
     return undefined;
   }
-}
-
-function startsWithAt(bytes: Uint8Array, offset: number, start: Uint8Array): boolean {
-  if (bytes.length - offset < start.length) return false;
-  for (let i = 0; i < start.length; i++) if (bytes[offset + i] !== start[i]) return false;
-  return true;
 }

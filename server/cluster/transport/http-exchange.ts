@@ -2,18 +2,12 @@
 // net/http, which etcd's tools and members expect.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { readAtMost } from '../../../lib/base/byte-streams.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 
-/** The request body could not be read or is too large. */
-export class BodyError extends Error {
-  override readonly name: string = 'BodyError';
-  readonly isTooLarge: boolean;
-
-  constructor(message: string, isTooLarge: boolean) {
-    super(message);
-    this.isTooLarge = isTooLarge;
-  }
+export class BodyTooLargeError extends Error {
+  override readonly name: string = 'BodyTooLargeError';
 }
 
 export interface BodyLimits {
@@ -22,21 +16,11 @@ export interface BodyLimits {
   readonly silenceMs: number;
 }
 
-/** The whole body. Rejects with BodyError. */
+/** The whole body. Rejects with BodyTooLargeError, and as `bodyChunks` does. */
 export async function readBody(request: IncomingMessage, limits: BodyLimits): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  let sizeBytes = 0;
-  try {
-    for await (const part of bodyChunks(request, limits.silenceMs)) {
-      sizeBytes += part.length;
-      if (sizeBytes > limits.bytesMax) throw new BodyError('request body too large', true);
-      parts.push(part);
-    }
-  } catch (cause) {
-    if (cause instanceof BodyError) throw cause;
-    throw new BodyError(String(cause), false);
-  }
-  return concatBytes(parts);
+  const body = await readAtMost(bodyChunks(request, limits.silenceMs), limits.bytesMax);
+  if (body === undefined) throw new BodyTooLargeError('request body too large');
+  return body;
 }
 
 /** Streams the body with backpressure. Throws if the sender stalls or disconnects. */

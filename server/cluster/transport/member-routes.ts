@@ -17,7 +17,7 @@ import {
   answer,
   answerError,
   answerJsonError,
-  BodyError,
+  BodyTooLargeError,
   readBody,
 } from './http-exchange.ts';
 import { leaseProblem } from './lease-problem.ts';
@@ -203,8 +203,7 @@ export class MemberRoutes {
     try {
       return await readBody(request, { bytesMax: QUESTION_BYTES_MAX, silenceMs });
     } catch (error) {
-      if (!(error instanceof BodyError)) throw error;
-      if (error.isTooLarge) answerError(response, 413, error.message);
+      if (error instanceof BodyTooLargeError) answerError(response, 413, error.message);
       else answerError(response, 400, 'error reading body');
       return undefined;
     }

@@ -1,27 +1,8 @@
 // raftpb's names of message types, for logging. etcd-io/raft: raftpb/raft.proto.
 
-const NAMES: readonly string[] = [
-  'MsgHup',
-  'MsgBeat',
-  'MsgProp',
-  'MsgApp',
-  'MsgAppResp',
-  'MsgVote',
-  'MsgVoteResp',
-  'MsgSnap',
-  'MsgHeartbeat',
-  'MsgHeartbeatResp',
-  'MsgUnreachable',
-  'MsgSnapStatus',
-  'MsgCheckQuorum',
-  'MsgTransferLeader',
-  'MsgTimeoutNow',
-  'MsgReadIndex',
-  'MsgReadIndexResp',
-  'MsgPreVote',
-  'MsgPreVoteResp',
-];
+import { MessageType } from '../../../lib/proto/gen/raft.ts';
 
 export function messageName(type: number): string {
-  return NAMES[type] ?? String(type);
+  const name = Object.entries(MessageType).find(([, number]) => number === type)?.[0];
+  return name === undefined ? String(type) : `Msg${name.charAt(0).toUpperCase()}${name.slice(1)}`;
 }

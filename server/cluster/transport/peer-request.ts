@@ -1,7 +1,8 @@
 // Sends one request to a peer and reads the response, within time and size limits.
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { concatBytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { readAtMost } from '../../../lib/base/byte-streams.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import type { PeerConnector } from './peer-connector.ts';
 
@@ -60,18 +61,9 @@ export function askPeer(connector: PeerConnector, question: PeerQuestion): Promi
 
 /** Reads the whole body. Rejects when it is longer than `bytesMax` or cut off. */
 export async function readAnswer(response: IncomingMessage, bytesMax: number): Promise<PeerAnswer> {
-  const parts: Uint8Array[] = [];
-  let sizeBytes = 0;
-  for await (const chunk of response) {
-    const part = chunk as Uint8Array;
-    sizeBytes += part.length;
-    if (sizeBytes > bytesMax) {
-      response.destroy();
-      throw new Error(`answer exceeds ${bytesMax} bytes`);
-    }
-    parts.push(part);
-  }
-  return { status: response.statusCode ?? 0, headers: response.headers, body: concatBytes(parts) };
+  const body = await readAtMost(response, bytesMax);
+  if (body === undefined) throw new Error(`answer exceeds ${bytesMax} bytes`);
+  return { status: response.statusCode ?? 0, headers: response.headers, body };
 }
 
 /** The body as text without the line end that Go adds. */

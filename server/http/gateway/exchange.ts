@@ -9,13 +9,14 @@ import type { Owner } from '../../../lib/base/fair-share.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { JsonError } from '../../../lib/proto/json/json-error.ts';
 import type { JsonReader } from '../../../lib/proto/json/json-reader.ts';
+import type { LocalCaller } from '../../rpc/grpc/types.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { CallGate, WaitingCall } from './call-gate.ts';
 import { metadataOf, peerOf, timeoutMsOf } from './call-request.ts';
 import { type ErrorForm, JSON_HEADERS } from './errors.ts';
 import { TIMER_MS_MAX } from './limits.ts';
 import type { GatewayRoute } from './routes.ts';
-import type { GatewayCall, GatewayCaller, GatewayPorts } from './types.ts';
+import type { GatewayCall, GatewayPorts } from './types.ts';
 
 /** A shorter timeout has already expired when the call starts. */
 const TIMEOUT_MS_MIN = 1;
@@ -35,7 +36,7 @@ export interface GatewayContext {
   readonly reader: JsonReader;
 }
 
-export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
+export abstract class GatewayExchange implements WaitingCall, LocalCaller {
   readonly owner: Owner;
   protected readonly context: GatewayContext;
   protected readonly route: GatewayRoute;

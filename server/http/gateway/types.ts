@@ -1,7 +1,7 @@
 // The gateway's interfaces to the rest of the server. Types only.
 
-import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Owner } from '../../../lib/base/fair-share.ts';
+import type { LocalCaller, LocalRequest } from '../../rpc/grpc/types.ts';
 import type { HttpRequest } from '../types.ts';
 import type { ErrorForm } from './errors.ts';
 
@@ -14,26 +14,8 @@ export interface GatewayPeer {
   readonly isGateway: true;
 }
 
-export interface GatewayCallRequest {
-  /** "/etcdserverpb.KV/Put". */
-  readonly path: string;
+export interface GatewayCallRequest extends LocalRequest {
   readonly peer: GatewayPeer;
-  readonly metadata: readonly (readonly [name: string, value: string])[];
-  /** Infinity for none. */
-  readonly timeoutMs: number;
-}
-
-/** Receives the events of a call. */
-export interface GatewayCaller {
-  /** Receives a message. Returning false pauses the handler until `taken` is called. */
-  onMessage(bytes: Uint8Array): boolean;
-  /** Like `onMessage`, for the next whole fields of a streamed message of `sizeBytes`. */
-  onPart(bytes: Uint8Array, sizeBytes: number): boolean;
-  onEnd(status: GrpcStatusCode, message: string): void;
-  /** The handler has caught up after `send` returned false. */
-  onReadable(): void;
-  /** The client has stopped reading a message whose memory others need. End it, and `cancel`. */
-  onStalled(): void;
 }
 
 /** A call to the same services that gRPC clients use. */
@@ -52,7 +34,7 @@ export interface GatewayPorts {
   /** The owner whose share of `concurrentCallsMax` the request uses. */
   readonly ownerOf?: ((request: HttpRequest) => Owner) | undefined;
   /** Undefined when the call has ended at once. */
-  open(request: GatewayCallRequest, caller: GatewayCaller): GatewayCall | undefined;
+  open(request: GatewayCallRequest, caller: LocalCaller): GatewayCall | undefined;
 }
 
 export interface GatewayOptions {

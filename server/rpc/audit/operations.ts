@@ -1,6 +1,7 @@
 // The keys of the requests whose effect only the outcome shows: transactions and lease revocations.
 
 import { compareBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { countBefore } from '../../../lib/base/count-before.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import type { RequestOp, TxnRequest } from '../../../lib/proto/gen/rpc.ts';
 import { decodeTxnRequest } from '../../../lib/proto/gen/rpc.ts';
@@ -76,11 +77,5 @@ export function revokedKeys(result: ApplyResult, bounds: readonly Uint8Array[]):
 }
 
 function firstFrom(keys: LeaseRevokeResult['keys'], bound: Uint8Array): number {
-  let [low, high] = [0, keys.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(keys.at(middle) ?? EMPTY_BYTES, bound) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(keys.length, (i) => compareBytes(keys.at(i) ?? EMPTY_BYTES, bound) < 0);
 }

@@ -3,6 +3,7 @@
 
 import { at } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import { countBefore } from '../../../lib/base/count-before.ts';
 import { STORE_READ_BYTES } from '../../../lib/base/limits.ts';
 
 export class RevisionList {
@@ -58,14 +59,9 @@ export class RevisionList {
 
   /** The position of the first record at or after a revision. */
   #placeOf(main: number, sub: number): number {
-    let low = 0;
-    let high = this.#records.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const record = at(this.#records, middle);
-      if ((record.main - main || record.sub - sub) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.#records.length, (i) => {
+      const record = at(this.#records, i);
+      return (record.main - main || record.sub - sub) < 0;
+    });
   }
 }

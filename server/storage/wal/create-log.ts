@@ -1,6 +1,7 @@
 // Creates a log, whose first segment appears atomically. The directory may already exist and hold
 // other entries, such as a mount point's `lost+found`.
-import { type FileSystem, parentOf, syncDirectory } from '../file-system.ts';
+import { dirname } from 'node:path';
+import { type FileSystem, syncDirectory } from '../file-system.ts';
 import { RecordEncoder, RecordType } from './record-encoder.ts';
 import { freeReserveNames } from './reserve-names.ts';
 import { parseSegmentName, type SegmentName, segmentName } from './segment-name.ts';
@@ -49,6 +50,6 @@ export function createLog(log: NewLog): {
     throw error;
   }
   syncDirectory(fileSystem, directory);
-  syncDirectory(fileSystem, parentOf(directory));
+  syncDirectory(fileSystem, dirname(directory));
   return { segment, offset: encoder.length, crc: encoder.crc };
 }

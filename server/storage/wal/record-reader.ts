@@ -1,5 +1,6 @@
 // Decodes a segment into records, checks the running CRC, and distinguishes torn writes from
 // corruption. etcd: server/storage/wal/decoder.go.
+import { readWord } from '../../../lib/base/bytes.ts';
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import type { DiskFile } from '../file-system.ts';
@@ -66,8 +67,8 @@ export class RecordReader {
     if (remaining < 8) return 'torn';
     const frame = this.#load(8);
     const bytes = this.bytes;
-    const low = readU32(bytes, frame);
-    const high = readU32(bytes, frame + 4);
+    const low = readWord(bytes, frame);
+    const high = readWord(bytes, frame + 4);
     if (low === 0 && high === 0) return 'end';
     const size = low + (high & 0xffffff) * 0x1_0000_0000;
     const padding = high >= 0x8000_0000 ? (high >>> 24) & 7 : 0;
@@ -149,16 +150,6 @@ export class RecordReader {
     }
     return 0;
   }
-}
-
-function readU32(bytes: Uint8Array, at: number): number {
-  return (
-    ((bytes[at] as number) |
-      ((bytes[at + 1] as number) << 8) |
-      ((bytes[at + 2] as number) << 16) |
-      ((bytes[at + 3] as number) << 24)) >>>
-    0
-  );
 }
 
 function isZero(bytes: Uint8Array, start: number, end: number): boolean {

@@ -3,13 +3,8 @@
 // writes, or one that never takes them again.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
-import {
-  AlarmRecordError,
-  AlarmStore,
-  decodeAlarm,
-  encodeAlarm,
-} from '../../../server/alarm/alarm-store.ts';
+import { AlarmType, encodeAlarmMember } from '../../../lib/proto/gen/rpc.ts';
+import { AlarmRecordError, AlarmStore, decodeAlarm } from '../../../server/alarm/alarm-store.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 
 const MEMBER = 0x8e9e05c52164694dn;
@@ -51,14 +46,16 @@ describe('alarms', () => {
 
 describe('stored alarms', () => {
   it('have the bytes of etcdserverpb.AlarmMember', () => {
-    expect([...encodeAlarm({ memberId: 300n, alarm: 2 })]).toEqual([0x08, 0xac, 0x02, 0x10, 0x02]);
-    expect([...encodeAlarm({ memberId: 0n, alarm: 1 })]).toEqual([0x10, 0x01]);
+    expect([...encodeAlarmMember({ memberId: 300n, alarm: 2 })]).toEqual([
+      0x08, 0xac, 0x02, 0x10, 0x02,
+    ]);
+    expect([...encodeAlarmMember({ memberId: 0n, alarm: 1 })]).toEqual([0x10, 0x01]);
   });
 
   it('are read back', async () => {
     await fc.assert(
       fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.nat(200), (memberId, alarm) => {
-        const bytes = encodeAlarm({ memberId, alarm });
+        const bytes = encodeAlarmMember({ memberId, alarm });
         expect(decodeAlarm(bytes)).toEqual({ memberId, alarm });
       }),
     );

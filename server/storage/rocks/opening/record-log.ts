@@ -6,8 +6,9 @@
 //
 // RocksDB: db/log_format.h, db/log_reader.cc.
 
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { crc32c } from '../../../../lib/base/crc32c.ts';
+import type { DiskFile } from '../../file-system.ts';
+import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
 import { BOOK_READ_BYTES } from '../limits.ts';
 
 const BLOCK_BYTES = 32 * 1024;
@@ -36,7 +37,7 @@ export class RecordLog {
   goodBytes: number;
   /** Why `next` stopped; 'clean' until then. */
   end: RecordLogEnd;
-  readonly #descriptor: number;
+  readonly #file: DiskFile;
   readonly #buffer: Buffer;
   /** Offset in the file of the buffer's first byte. */
   #bufferStart: number;
@@ -51,8 +52,8 @@ export class RecordLog {
    * a time.
    */
   constructor(file: string, keptBytesMax: number, buffer: Buffer = newReadBuffer()) {
-    this.#descriptor = openSync(file, 'r');
-    this.sizeBytes = fstatSync(this.#descriptor).size;
+    this.#file = NODE_FILE_SYSTEM.open(file, 'read');
+    this.sizeBytes = this.#file.sizeBytes();
     this.goodBytes = 0;
     this.end = 'clean';
     this.#buffer = buffer;
@@ -95,7 +96,7 @@ export class RecordLog {
     const sector = Buffer.allocUnsafe(SECTOR_BYTES_MIN);
     for (let at = this.goodBytes; at < this.sizeBytes;) {
       const part = sector.subarray(at % SECTOR_BYTES_MIN);
-      const count = readFully(this.#descriptor, part, at);
+      const count = this.#file.read(part, at);
       if (part.subarray(0, count).every((byte) => byte === 0)) return true;
       at += part.length;
     }
@@ -103,7 +104,7 @@ export class RecordLog {
   }
 
   [Symbol.dispose](): void {
-    closeSync(this.#descriptor);
+    this.#file.close();
   }
 
   /** Consumes one record fragment and returns its type, or undefined at the end (see `end`). */
@@ -140,7 +141,7 @@ export class RecordLog {
   #fill(): void {
     if (this.#position < this.#bufferStart + this.#bufferBytes) return;
     this.#bufferStart = Math.floor(this.#position / BLOCK_BYTES) * BLOCK_BYTES;
-    this.#bufferBytes = readFully(this.#descriptor, this.#buffer, this.#bufferStart);
+    this.#bufferBytes = this.#file.read(this.#buffer, this.#bufferStart);
   }
 
   #keep(buffer: Buffer, from: number, length: number): void {
@@ -159,7 +160,7 @@ export class RecordLog {
   #isZeroFrom(position: number): boolean {
     const piece = Buffer.allocUnsafe(BLOCK_BYTES);
     for (let at = position; at < this.sizeBytes; at += piece.length) {
-      const count = readFully(this.#descriptor, piece, at);
+      const count = this.#file.read(piece, at);
       for (let i = 0; i < count; i++) if (piece[i] !== 0) return false;
     }
     return true;
@@ -189,17 +190,6 @@ export function framed(record: Uint8Array, sizeBytes: number): Buffer {
 /** A read buffer. Sharing it between logs saves the system from zeroing new memory. */
 export function newReadBuffer(): Buffer {
   return Buffer.allocUnsafe(BOOK_READ_BYTES);
-}
-
-/** Reads until the target is full or the file ends. */
-function readFully(descriptor: number, target: Buffer, position: number): number {
-  let count = 0;
-  while (count < target.length) {
-    const more = readSync(descriptor, target, count, target.length - count, position + count);
-    if (more === 0) break;
-    count += more;
-  }
-  return count;
 }
 
 /** RocksDB stores checksums rotated, with a constant added. */
