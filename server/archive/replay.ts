@@ -15,7 +15,7 @@ import { parseV2Put } from '../cluster/v2-store.ts';
 import { keepsLeaseCheckpoints, Lessor } from '../lease/lessor.ts';
 import { MvccStore } from '../mvcc/store.ts';
 import { EntryApplier, readPosition } from '../node/entry-applier.ts';
-import { Proposals } from '../node/proposals.ts';
+import { Proposals } from '../node/propose/proposals.ts';
 import type { Entry } from '../raft/types.ts';
 import { ArchiveError } from './archive-error.ts';
 import { REPLAY_CACHE_BYTES, REPLAY_STEP_ENTRIES, REPLAY_STEP_RECORDS } from './limits.ts';

@@ -3,7 +3,7 @@
 import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
-import type { Proposal, ProposalListener } from './proposals.ts';
+import type { Proposal, ProposalListener } from './propose/proposals.ts';
 import type { ReadListener } from './read/read-index.ts';
 
 /** This member's Raft state, for Status, health checks and metrics. */

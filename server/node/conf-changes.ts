@@ -5,7 +5,7 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import { encodeConfChange } from '../../lib/proto/gen/raft.ts';
 import type { ConfChange, ProposeResult } from '../raft/types.ts';
 import { PENDING_CONF_CHANGES_MAX } from './limits.ts';
-import type { Caller } from './proposals.ts';
+import type { Caller } from './propose/proposals.ts';
 
 export type ConfChangeDone = (error: EtcdError | undefined) => void;
 

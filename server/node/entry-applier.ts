@@ -16,7 +16,7 @@ import type { ResponseJob } from '../apply/response-job.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import { APPLY_BYTES_MAX, APPLY_ENTRIES_MAX } from './limits.ts';
-import type { Proposal, Proposals } from './proposals.ts';
+import type { Proposal, Proposals } from './propose/proposals.ts';
 
 /** Callbacks into the rest of the node. */
 export interface EntryEvents {

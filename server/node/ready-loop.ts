@@ -22,7 +22,7 @@ import {
 import { CommitNotices } from './commit-notices.ts';
 import type { LeaderContact } from './leader-contact.ts';
 import { LONE_TURNS_MIN, PROPOSAL_BATCH_BYTES_MAX } from './limits.ts';
-import type { Proposal, Proposals } from './proposals.ts';
+import type { Proposal, Proposals } from './propose/proposals.ts';
 import type { ReadIndexQueue } from './read/read-index.ts';
 
 /** The write-ahead log, as the loop uses it. */

@@ -16,7 +16,7 @@ import {
   type ResponseHeader,
 } from '../../lib/proto/gen/rpc.ts';
 import type { Proposer } from '../node/api.ts';
-import type { Caller } from '../node/proposals.ts';
+import type { Caller } from '../node/propose/proposals.ts';
 import { type CallAccess, requireAdmin, requireUser } from './access.ts';
 import type { ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';

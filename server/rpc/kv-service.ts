@@ -18,7 +18,7 @@ import type {
 } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
-import type { Proposal, ProposalListener } from '../node/proposals.ts';
+import type { Proposal, ProposalListener } from '../node/propose/proposals.ts';
 import type { ReadListener } from '../node/read/read-index.ts';
 import type { ReadCaller } from '../node/read/sliced-reads.ts';
 import {

@@ -5,7 +5,7 @@ import { addressOwner, FairShare, type Owner } from '../../../lib/base/fair-shar
 import { LongWork } from '../../../lib/process/long-work.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { Request } from '../../../lib/proto/gen/etcdserver.ts';
-import type { Caller } from '../../node/proposals.ts';
+import type { Caller } from '../../node/propose/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
 import { isCreation, type V2Event } from '../../v2/event.ts';
 import { eventJson } from '../../v2/event-json.ts';

@@ -4,7 +4,7 @@ import { isEtcdError } from '../../../lib/base/errors.ts';
 import { encodeRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../../apply/result.ts';
-import type { Caller } from '../../node/proposals.ts';
+import type { Caller } from '../../node/propose/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
 import { IMAGE_BYTES_MAX } from '../../v2/limits.ts';
 import type { V2Outcome } from '../../v2/store.ts';

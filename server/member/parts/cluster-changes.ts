@@ -18,7 +18,7 @@ import {
   isReadyToRemoveVoter,
 } from '../../cluster/readiness.ts';
 import type { Node } from '../../node/node.ts';
-import type { Caller } from '../../node/proposals.ts';
+import type { Caller } from '../../node/propose/proposals.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import { type ConfChange, ConfChangeType } from '../../raft/types.ts';
 import type { ClusterPort } from '../../rpc/cluster-service.ts';

@@ -13,8 +13,8 @@ import { RowSort } from '../../apply/row-sort.ts';
 import type { Lessor } from '../../lease/lessor.ts';
 import type { Proposer } from '../api.ts';
 import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from '../limits.ts';
-import type { Caller } from '../proposals.ts';
-import type { RequestIdGenerator } from '../request-id.ts';
+import type { Caller } from '../propose/proposals.ts';
+import type { RequestIdGenerator } from '../propose/request-id.ts';
 import { runSteps } from '../work/run-steps.ts';
 import type { LeaseTime } from './lease-clock.ts';
 

@@ -12,7 +12,7 @@ import type { Identity } from '../../auth/types.ts';
 import type { LeaseCheckpoint } from '../../lease/lessor.ts';
 import type { Proposer } from '../api.ts';
 import type { NodeMetrics } from '../metrics.ts';
-import type { Caller } from '../proposals.ts';
+import type { Caller } from '../propose/proposals.ts';
 import type { LeaseProposals } from './lease-keeper.ts';
 
 export interface LeaseProposerDeps {

@@ -2,7 +2,7 @@
 // Below 1.5 a member deletes optional files and deleted records. With --quota-mode in-use it also
 // has three states: `room`, `short` (it says so, and hands over the leadership) and `out` (it has
 // stepped back, and is down to Raft and to clients). `nextState` has a case for each. A write that
-// exceeds the quota raises the alarm in every mode (../no-space-alarm.ts).
+// exceeds the quota raises the alarm in every mode (../propose/no-space-alarm.ts).
 
 import { assert } from '../../../lib/base/assert.ts';
 import {

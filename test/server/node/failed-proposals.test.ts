@@ -1,7 +1,7 @@
 // Each write that its client sees time out counts as one failed proposal.
 import { expect, it } from 'vitest';
 import { EtcdError } from '../../../lib/base/errors.ts';
-import { Proposal, Proposals } from '../../../server/node/proposals.ts';
+import { Proposal, Proposals } from '../../../server/node/propose/proposals.ts';
 
 const appliedAt = (applyMs: number) => (all: Proposals, proposal: Proposal) =>
   all.settle(Object.assign(proposal, { applyMs }), new EtcdError('compacted'));

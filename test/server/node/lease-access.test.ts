@@ -9,7 +9,7 @@ import { Lessor } from '../../../server/lease/lessor.ts';
 import { LeaseAccess, type LeaseTimes } from '../../../server/node/lease/lease-access.ts';
 import { LeaseKeeper } from '../../../server/node/lease/lease-keeper.ts';
 import { BACKGROUND_SLICE_MS } from '../../../server/node/limits.ts';
-import { RequestIdGenerator } from '../../../server/node/request-id.ts';
+import { RequestIdGenerator } from '../../../server/node/propose/request-id.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 

@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { createDeleteRangeRequest, createPutRequest } from '../../../lib/proto/gen/rpc.ts';
-import { ProposalScreen } from '../../../server/node/proposal-screen.ts';
+import { ProposalScreen } from '../../../server/node/propose/proposal-screen.ts';
 
 const put = (bytes) => ({
   kind: 'put',

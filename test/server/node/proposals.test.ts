@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Command } from '../../../server/apply/command.ts';
 import { PENDING_PROPOSALS_MAX } from '../../../server/node/limits.ts';
-import { Proposal, Proposals } from '../../../server/node/proposals.ts';
+import { Proposal, Proposals } from '../../../server/node/propose/proposals.ts';
 import type { Entry } from '../../../server/raft/types.ts';
 import { putCommand } from '../../support/apply-harness.ts';
 

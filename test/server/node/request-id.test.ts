@@ -1,7 +1,7 @@
 // Goal: request ids are unique across members and restarts, in etcd's layout. Method: known inputs.
 // A failure means that a member answers one client with the outcome of another's request.
 import { expect, it } from 'vitest';
-import { RequestIdGenerator } from '../../../server/node/request-id.ts';
+import { RequestIdGenerator } from '../../../server/node/propose/request-id.ts';
 
 it('holds member, time and counter where etcd has them', () => {
   const ids = new RequestIdGenerator(0x8e9e05c52164694dn, 0x0187a1b2c3);

@@ -24,8 +24,8 @@ import {
   PACED_WRITES_MAX,
   PACING_MS,
 } from '../../../server/node/limits.ts';
+import { WritePacer } from '../../../server/node/propose/write-pacer.ts';
 import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
-import { WritePacer } from '../../../server/node/write-pacer.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 import { request } from '../mvcc/watch-harness.ts';

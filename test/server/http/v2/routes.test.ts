@@ -12,7 +12,7 @@ import type { HttpRequest, HttpResponse, HttpStreamBody } from '../../../../serv
 import { WAITING_EVENTS_MAX } from '../../../../server/http/v2/limits.ts';
 import type { V2Ports } from '../../../../server/http/v2/ports.ts';
 import { createV2Handler } from '../../../../server/http/v2/routes.ts';
-import { Proposal } from '../../../../server/node/proposals.ts';
+import { Proposal } from '../../../../server/node/propose/proposals.ts';
 import { applyV2Request } from '../../../../server/v2/commands.ts';
 import { KEY_BYTES_MAX, KEY_DEPTH_MAX, WATCHERS_MAX } from '../../../../server/v2/limits.ts';
 import { V2Store } from '../../../../server/v2/store.ts';

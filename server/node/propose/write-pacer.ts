@@ -7,13 +7,13 @@
 // nothing. And turns follow each other at once while writes wait, so a client that reads slowly
 // does not hold them up: they lose only the time that the member spends on events.
 
-import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import type { Clock } from '../../lib/base/clock.ts';
-import { FairQueue } from '../../lib/base/fair-queue.ts';
-import type { Scheduler } from '../../lib/process/scheduler.ts';
-import type { RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
-import type { Command } from '../apply/command.ts';
-import type { LagReport, WatchLag } from '../mvcc/watch/watch-lag.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { FairQueue } from '../../../lib/base/fair-queue.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import type { RequestOp, TxnRequest } from '../../../lib/proto/gen/rpc.ts';
+import type { Command } from '../../apply/command.ts';
+import type { LagReport, WatchLag } from '../../mvcc/watch/watch-lag.ts';
 import {
   LAGGING_KEYS_MS,
   PACED_ADVANCE_FRACTION,
@@ -23,7 +23,7 @@ import {
   PACED_TURN_BYTES,
   PACED_WRITES_MAX,
   PACING_MS,
-} from './limits.ts';
+} from '../limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
 
 export interface PacerDeps {

@@ -1,16 +1,16 @@
 // Tracks pending proposals. They are queued until the end of the turn, passed to Raft as one batch,
 // and matched to their entries on apply or failed on timeout.
 
-import { assert } from '../../lib/base/assert.ts';
-import { EtcdError } from '../../lib/base/errors.ts';
-import type { Hold } from '../../lib/base/memory-pool.ts';
-import { NumberMap } from '../../lib/base/number-map.ts';
-import type { Command } from '../apply/command.ts';
-import type { ApplyOutcome } from '../apply/result.ts';
-import type { Identity } from '../auth/types.ts';
-import type { Entry } from '../raft/types.ts';
-import { PENDING_PROPOSALS_MAX, PROMPT_WRITE_MS_MAX } from './limits.ts';
-import type { ReadCaller } from './read/sliced-reads.ts';
+import { assert } from '../../../lib/base/assert.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import type { Hold } from '../../../lib/base/memory-pool.ts';
+import { NumberMap } from '../../../lib/base/number-map.ts';
+import type { Command } from '../../apply/command.ts';
+import type { ApplyOutcome } from '../../apply/result.ts';
+import type { Identity } from '../../auth/types.ts';
+import type { Entry } from '../../raft/types.ts';
+import { PENDING_PROPOSALS_MAX, PROMPT_WRITE_MS_MAX } from '../limits.ts';
+import type { ReadCaller } from '../read/sliced-reads.ts';
 
 /** The call that a request came with. */
 export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows' | 'addWork'> {

@@ -2,12 +2,12 @@
 // only once the alarm is active, so their clients can see it in /health and the alarm list. etcd:
 // server/etcdserver/api/v3rpc/quota.go check.
 
-import { EtcdError } from '../../lib/base/errors.ts';
-import type { Logger } from '../../lib/base/logger.ts';
-import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../lib/proto/gen/rpc.ts';
-import { PayloadField } from '../../lib/proto/payload-field.ts';
-import type { OwnProposer } from './api.ts';
-import { PENDING_PROPOSALS_MAX } from './limits.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import type { OwnProposer } from '../api.ts';
+import { PENDING_PROPOSALS_MAX } from '../limits.ts';
 import type { ProposalListener } from './proposals.ts';
 
 export interface NoSpaceAlarmPort {

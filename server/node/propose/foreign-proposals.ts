@@ -6,14 +6,14 @@
 // Every write sent to a follower passes through here, so the decoded command is cached until it is
 // applied.
 
-import type { Logger } from '../../lib/base/logger.ts';
-import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
-import { DecodeError } from '../../lib/proto/reader.ts';
-import type { Applier } from '../apply/applier.ts';
-import { type Command, decodeCommand } from '../apply/command.ts';
-import { type Entry, EntryType, type Message } from '../raft/types.ts';
-import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from './limits.ts';
-import type { Membership } from './ports.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { decodeConfChange } from '../../../lib/proto/gen/raft.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
+import type { Applier } from '../../apply/applier.ts';
+import { type Command, decodeCommand } from '../../apply/command.ts';
+import { type Entry, EntryType, type Message } from '../../raft/types.ts';
+import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from '../limits.ts';
+import type { Membership } from '../ports.ts';
 
 /** A command and its source buffer, which Raft passes through unchanged. */
 interface Kept {

@@ -2,18 +2,18 @@
 // measures quotas in the background, so that the apply rarely has to, and delays writes while disk
 // space is being reclaimed.
 
-import type { Clock } from '../../lib/base/clock.ts';
-import { EtcdError } from '../../lib/base/errors.ts';
-import { LongWork } from '../../lib/process/long-work.ts';
-import type { Scheduler } from '../../lib/process/scheduler.ts';
-import type { Applier } from '../apply/applier.ts';
-import { MEASURE_RETRY_MS } from '../apply/limits.ts';
-import { commandCost } from '../apply/quota.ts';
-import type { MvccStore } from '../mvcc/store.ts';
-import { HOUSEWORK_SLICE_MS } from './limits.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import { LongWork } from '../../../lib/process/long-work.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import type { Applier } from '../../apply/applier.ts';
+import { MEASURE_RETRY_MS } from '../../apply/limits.ts';
+import { commandCost } from '../../apply/quota.ts';
+import type { MvccStore } from '../../mvcc/store.ts';
+import { HOUSEWORK_SLICE_MS } from '../limits.ts';
+import type { ReadListener } from '../read/read-index.ts';
+import { PACED_BYTES_MIN, PACED_POLL_MS, PACED_WAIT_MS } from '../space/limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
-import type { ReadListener } from './read/read-index.ts';
-import { PACED_BYTES_MIN, PACED_POLL_MS, PACED_WAIT_MS } from './space/limits.ts';
 
 export interface ScreenDeps {
   readonly applier: Applier;
