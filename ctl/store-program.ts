@@ -6,7 +6,7 @@ import { Exit } from '../lib/command-line/exit-error.ts';
 import { runProgram } from '../lib/command-line/program.ts';
 import { printErrorLine } from '../lib/process/output.ts';
 import { runMain } from '../lib/process/run-main.ts';
-import { keepToSystemLimit } from '../server/member/parts/memory-limit.ts';
+import { keepToSystemLimit } from '../server/member/components/memory-limit.ts';
 import { withStoreAddon } from '../server/storage/store-addon.ts';
 
 export function runWithStoreAddon(load: () => Promise<Command>): void {

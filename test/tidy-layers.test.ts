@@ -10,7 +10,7 @@ const OTHER_FILES = '*';
 const LAYERS: Readonly<Record<string, string>> = {
   'operator/reconcile/': `view/ checks/ tls/ users/ backups/ objects/ members/ storage/ rollout/
     lifecycle/ takeover/ status/ *`,
-  'server/member/': 'parts/ sockets/ boot/ disk/ peers/ duties/ services/ *',
+  'server/member/': 'components/ parts/ sockets/ boot/ disk/ peers/ duties/ services/ *',
   'server/storage/': `file-system.ts node-file-system.ts wal/ snap/ limits.ts blocks/ bbolt/ rocks/
     * scrub/ memory/ store-replacement.ts`,
   'server/storage/rocks/': `* writeback/ generations/ records/ opening/ bulk/ transfer/ replacer.ts

@@ -8,7 +8,7 @@ import { runMain } from '../../lib/process/run-main.ts';
 import type { LogNote } from '../config/config-error.ts';
 import { type LoadOutcome, PROXY_COMMANDS } from '../config/config-load.ts';
 import { type Logging, LogOutputError, openLogging } from '../log/logging.ts';
-import { findMemoryBudget } from '../member/parts/memory-limit.ts';
+import { findMemoryBudget } from '../member/components/memory-limit.ts';
 import { withStoreAddon } from '../storage/store-addon.ts';
 import { setCollectorFlag } from './collector-flag.ts';
 import { setCompilerFlags } from './compiler-flags.ts';

@@ -37,17 +37,17 @@ import { adoptMembership } from './boot/adopt-membership.ts';
 import { foundCluster } from './boot/bootstrap.ts';
 import { refuseNewerCluster } from './boot/check-takeover.ts';
 import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
+import { ClusterChanges } from './components/cluster-changes.ts';
+import { DiskHealth } from './components/disk-health.ts';
+import { IndexKeeper } from './components/index-keeper.ts';
+import { WATCH_HEAP_FRACTION } from './components/limits.ts';
+import { findMemoryBudget, logMemoryBudget } from './components/memory-limit.ts';
+import { createRaftMembership } from './components/raft-membership.ts';
 import { createCallAccess } from './parts/call-access.ts';
-import { ClusterChanges } from './parts/cluster-changes.ts';
-import { DiskHealth } from './parts/disk-health.ts';
-import { IndexKeeper } from './parts/index-keeper.ts';
-import { WATCH_HEAP_FRACTION } from './parts/limits.ts';
 import type { MemberEdges, NetworkHooks } from './parts/member-edges.ts';
 import { timeOf } from './parts/member-host.ts';
 import type { MemberParts, Parts } from './parts/member-parts.ts';
 import type { MemberStorage } from './parts/member-storage.ts';
-import { findMemoryBudget, logMemoryBudget } from './parts/memory-limit.ts';
-import { createRaftMembership } from './parts/raft-membership.ts';
 import type { StorageOptions } from './parts/storage-options.ts';
 import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
 
@@ -84,7 +84,7 @@ export async function createMember(
     checkpoints: config.features.leaseCheckpoint,
     metrics: new LeaseMetrics(registry),
   });
-  logMemoryBudget(config, logging.logger('member/parts/memory-limit.ts'));
+  logMemoryBudget(config, logging.logger('member/components/memory-limit.ts'));
   const store = createStore(given);
   const restored = restoreIndex(storage, store, lessor, logging.logger('member/member.ts'));
   const alarms = new AlarmStore(backend);
@@ -136,7 +136,7 @@ export async function createMember(
       raft,
       membership,
       clock: host.clock,
-      logger: logging.logger('member/parts/cluster-changes.ts'),
+      logger: logging.logger('member/components/cluster-changes.ts'),
       strictReconfigCheck: config.strictReconfigCheck,
       onPromoted: (error) => {
         if (error === undefined) metrics.learnersPromoted.inc();
@@ -197,7 +197,7 @@ function createIndexKeeper(
       backend: storage.backend,
       hasRoom: async () => ((await storage.spareBytes?.()) ?? Infinity) >= store.index.memoryBytes,
       leaseOf: (key) => (lessor.attachedCount > 0 ? lessor.leaseOf(key) : 0n),
-      logger: logging.logger('member/parts/index-keeper.ts'),
+      logger: logging.logger('member/components/index-keeper.ts'),
       onFatal: hooks.onFatal,
     },
     restored,
@@ -312,7 +312,7 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       membership: createRaftMembership(
         base.membership,
         base.v2,
-        logging.logger('member/parts/raft-membership.ts'),
+        logging.logger('member/components/raft-membership.ts'),
         {
           onChanged: hooks.network.onChanged,
           onLowered: () => base.snapshots.forgetHistory(),

@@ -13,6 +13,8 @@ import { refuseSecondCluster } from './boot/missing-members.ts';
 import { raiseRevision } from './boot/raise-revision.ts';
 import { applyRootPassword } from './boot/root-password.ts';
 import { startV2Expiry } from './boot/v2-content.ts';
+import { Lifecycle, type Phase } from './components/lifecycle.ts';
+import { HAND_OVER_POLL_MS } from './components/limits.ts';
 import { DiskKeeper } from './disk/disk-keeper.ts';
 import { CorruptionChecks } from './duties/corruption-checks.ts';
 import { startElectionAdvance } from './duties/election-advance.ts';
@@ -22,15 +24,13 @@ import { startMemoryDuties } from './duties/memory-duties.ts';
 import { startSpaceDuties } from './duties/space-duties.ts';
 import { createMember, electionTicks, openMemberStorage } from './member.ts';
 import { openMemberTokens } from './parts/call-access.ts';
-import { Lifecycle, type Phase } from './parts/lifecycle.ts';
-import { HAND_OVER_POLL_MS } from './parts/limits.ts';
 import type { MemberEdges, MemberLinks, NetworkHooks } from './parts/member-edges.ts';
 import type { MemberHost } from './parts/member-host.ts';
-import { createLeaseAccess } from './parts/member-leases.ts';
 import type { MemberParts } from './parts/member-parts.ts';
 import { outlastRemoval } from './peers/leaving.ts';
 import { createPeerPorts } from './peers/peer-ports.ts';
 import { createPeerSurvey, type PeerSurvey } from './peers/peer-survey.ts';
+import { createLeaseAccess } from './services/member-leases.ts';
 
 /** A member with its network. */
 interface Built {

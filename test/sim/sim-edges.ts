@@ -4,8 +4,8 @@
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { createMessage, MessageType } from '../../lib/proto/gen/raft.ts';
 import { RenewalTimeout } from '../../server/cluster/transport/renewal-timeout.ts';
+import { LEADER_QUESTION_MS } from '../../server/member/components/limits.ts';
 import type { RepairPeers } from '../../server/member/parts/disk-ports.ts';
-import { LEADER_QUESTION_MS } from '../../server/member/parts/limits.ts';
 import type {
   EdgeContext,
   MemberEdges,

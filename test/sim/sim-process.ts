@@ -5,7 +5,7 @@
 import { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { Prng } from '../../lib/base/prng.ts';
 import { minLeaseTtlSeconds } from '../../server/lease/lessor.ts';
-import { DiskStallError } from '../../server/member/parts/disk-health.ts';
+import { DiskStallError } from '../../server/member/components/disk-health.ts';
 import type { PeerPorts } from '../../server/member/parts/member-edges.ts';
 import type { MemberParts } from '../../server/member/parts/member-parts.ts';
 import { RunningServer } from '../../server/member/serve.ts';

@@ -11,7 +11,7 @@ import {
   encodePutRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
-import { SPACE_POLL_MS } from '../../server/member/parts/limits.ts';
+import { SPACE_POLL_MS } from '../../server/member/components/limits.ts';
 import type { Clients } from './client.ts';
 import { pick } from './scenario.ts';
 import { electionTimeoutMs } from './sim-process.ts';

@@ -11,8 +11,8 @@ import { parseV2Store } from '../../cluster/v2-store-reader.ts';
 import type { Membership } from '../../node/ports.ts';
 import type { Entry } from '../../raft/types.ts';
 import { V2Store } from '../../v2/store.ts';
+import { createRaftMembership } from '../components/raft-membership.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
-import { createRaftMembership } from '../parts/raft-membership.ts';
 
 /** Does nothing for a store that this member wrote itself. */
 export async function adoptMembership(

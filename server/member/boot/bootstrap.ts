@@ -32,7 +32,7 @@ import { ConfigError } from '../../config/config-error.ts';
 import { verifyBootstrap, verifyJoinExisting } from '../../config/initial-cluster.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type ReplacementRecord, readReplacement } from '../../storage/disk-records.ts';
-import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
+import { FOUNDING_QUESTION_MS } from '../components/limits.ts';
 import type { FoundCluster } from '../parts/storage-options.ts';
 import { findLocalAddress } from '../sockets/local-address.ts';
 import { peerClientTls } from '../sockets/peer-client-tls.ts';

@@ -15,7 +15,7 @@ import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { SnapshotExports } from '../../storage/snapshot-export.ts';
-import { RECEIVED_POLL_MS } from '../parts/limits.ts';
+import { RECEIVED_POLL_MS } from '../components/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
 
 export function databaseFiles(

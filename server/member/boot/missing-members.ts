@@ -14,7 +14,7 @@ import type { ServerConfig } from '../../config/config.ts';
 import { urlTexts } from '../../config/endpoint-url.ts';
 import { StartError } from '../../host/start-error.ts';
 import type { HardState } from '../../raft/types.ts';
-import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
+import { FOUNDING_QUESTION_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import { createAsker } from './bootstrap.ts';
 import { withDiscoveredMembers } from './discovered-members.ts';

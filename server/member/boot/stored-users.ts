@@ -18,7 +18,7 @@ import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { openStoppedStore } from '../../storage/rocks/offline/stopped-store.ts';
 import { isStoreLocked } from '../../storage/rocks/opening/generation-directory.ts';
 import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import { hasDatabase } from './prepare-database.ts';
 import { findLog } from './raft-log.ts';
 import { isUnused } from './root-password.ts';

@@ -21,11 +21,11 @@ import { imageText } from '../../v2/image-text.ts';
 import { EXPIRED_KEYS_MAX } from '../../v2/limits.ts';
 import { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
-import { V2_EXPIRY_INTERVAL_MS } from '../parts/limits.ts';
+import { V2_EXPIRY_INTERVAL_MS } from '../components/limits.ts';
+import { createRaftMembership } from '../components/raft-membership.ts';
 import type { MemberHost } from '../parts/member-host.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
-import { createRaftMembership } from '../parts/raft-membership.ts';
 import { replay } from './adopt-membership.ts';
 
 type AppliedLog = Pick<MemberStorage, 'snapshotData' | 'snapshotIndex' | 'metadata' | 'log'> & {

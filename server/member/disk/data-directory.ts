@@ -18,8 +18,8 @@ import {
   stageStore,
   swapIn,
 } from '../../storage/store-replacement.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import type { DataDirectory } from '../parts/disk-ports.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { scrubbedFiles } from './file-checks.ts';
 
 export function openDataDirectory(config: ServerConfig): DataDirectory {

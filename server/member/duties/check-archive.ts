@@ -30,7 +30,7 @@ import { createAsker, verifiedCluster } from '../boot/bootstrap.ts';
 import { withDiscoveredMembers } from '../boot/discovered-members.ts';
 import { isFounding, readHistory, type StoredHistory } from '../boot/stored-history.ts';
 import { readUnusedRestore } from '../boot/unused-restore.ts';
-import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
+import { FOUNDING_QUESTION_MS } from '../components/limits.ts';
 
 /** A member that is about to found a cluster. */
 interface Founder {

@@ -23,7 +23,7 @@ import { MemberRecovery } from '../../cluster/member-recovery.ts';
 import type { PeerHashKv } from '../../cluster/transport/types.ts';
 import type { FeatureGates, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
-import { RECOVERY_POLL_MS } from '../parts/limits.ts';
+import { RECOVERY_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 type CheckedMember = Parts<'membership' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;

@@ -3,7 +3,7 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
-import { ELECTION_POLL_INTERVAL_MS, ELECTION_POLLS_MAX } from '../parts/limits.ts';
+import { ELECTION_POLL_INTERVAL_MS, ELECTION_POLLS_MAX } from '../components/limits.ts';
 
 /** Peers that must be connected before the ticks are advanced. */
 const PEERS_MIN = 2;

@@ -10,7 +10,7 @@ import {
   HAND_OVER_MS,
   HAND_OVER_POLL_MS,
   HAND_OVER_SURVEY_MS,
-} from '../parts/limits.ts';
+} from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { PeerSurvey } from '../peers/peer-survey.ts';
 

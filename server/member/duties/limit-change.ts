@@ -3,7 +3,7 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { cgroupLimitBytes } from '../../host/memory-limit.ts';
-import { POLLS_PER_LIMIT_CHECK } from '../parts/limits.ts';
+import { POLLS_PER_LIMIT_CHECK } from '../components/limits.ts';
 
 /** Returns the function to call at each memory poll. It warns once for each change. */
 export function watchMemoryLimit(

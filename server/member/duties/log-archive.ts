@@ -26,9 +26,9 @@ import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { CommittedReader } from '../../storage/wal/read-committed.ts';
+import { findMemoryBudget, memoryBesideFiles } from '../components/memory-limit.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
-import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
 
 type Member = Parts<
   'config' | 'storage' | 'store' | 'membership' | 'v2' | 'node' | 'exports' | 'registry' | 'archive'

@@ -9,9 +9,9 @@ import {
   neededLimitBytes,
 } from '../../../lib/base/memory-budget.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
-import { MEMORY_POLL_MS } from '../parts/limits.ts';
+import { MEMORY_POLL_MS } from '../components/limits.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import type { Parts } from '../parts/member-parts.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { watchMemoryLimit } from './limit-change.ts';
 
 export function startMemoryDuties(

@@ -26,7 +26,7 @@ import {
   IDLE_SPACE_POLL_MS,
   SPACE_POLL_MS,
   SPACE_RETRY_MS,
-} from '../parts/limits.ts';
+} from '../components/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
 import type { MemberParts as Member } from '../parts/member-parts.ts';
 import type { PeerAnswer, PeerSurvey } from '../peers/peer-survey.ts';

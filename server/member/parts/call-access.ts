@@ -15,7 +15,7 @@ import type { Tokens } from '../../identity/tokens.ts';
 import { WaitingCalls } from '../../identity/waiting-calls.ts';
 import { type CallAccess, unlessOutdated } from '../../rpc/access.ts';
 import type { TokenWait } from '../../rpc/await-tokens.ts';
-import { PASSWORD_THREADS_MAX } from './limits.ts';
+import { PASSWORD_THREADS_MAX } from '../components/limits.ts';
 import type { MemberHost } from './member-host.ts';
 import type { Parts } from './member-parts.ts';
 

@@ -15,12 +15,12 @@ import type { VersionMonitorDeps } from '../../node/duties/version-monitor.ts';
 import type { LeaderLeases, LeaseAccess } from '../../node/lease/lease-access.ts';
 import type { Message, SoftState } from '../../raft/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
-import type { ClusterPortDeps } from './cluster-changes.ts';
+import type { ClusterPortDeps } from '../components/cluster-changes.ts';
+import type { Lifecycle } from '../components/lifecycle.ts';
+import type { MembershipListener } from '../components/raft-membership.ts';
 import type { RepairPeers } from './disk-ports.ts';
-import type { Lifecycle } from './lifecycle.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';
-import type { MembershipListener } from './raft-membership.ts';
 
 export interface EdgeContext {
   readonly config: ServerConfig;

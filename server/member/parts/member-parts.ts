@@ -19,10 +19,10 @@ import type { CatchUpJob } from '../../node/work/catch-up-job.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import type { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
+import type { ClusterChanges } from '../components/cluster-changes.ts';
+import type { DiskHealth } from '../components/disk-health.ts';
+import type { IndexKeeper } from '../components/index-keeper.ts';
 import type { MemberAccess } from './call-access.ts';
-import type { ClusterChanges } from './cluster-changes.ts';
-import type { DiskHealth } from './disk-health.ts';
-import type { IndexKeeper } from './index-keeper.ts';
 import type { MemberHost } from './member-host.ts';
 import type { DatabaseExports, MemberStorage } from './member-storage.ts';
 

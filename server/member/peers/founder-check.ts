@@ -25,7 +25,7 @@ import {
   writeRestoreRecord,
 } from '../../storage/disk-records.ts';
 import { isUnstartedRestore } from '../boot/missing-members.ts';
-import { FOUNDING_QUESTION_MS, KEPT_OUT_REPORT_MS } from '../parts/limits.ts';
+import { FOUNDING_QUESTION_MS, KEPT_OUT_REPORT_MS } from '../components/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
 

@@ -8,7 +8,7 @@ import {
   type PeerTarget,
   promoteViaPeer,
 } from '../../cluster/transport/cluster-queries.ts';
-import { LEADER_QUESTION_MS } from '../parts/limits.ts';
+import { LEADER_QUESTION_MS } from '../components/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { PeerNetwork } from './peer-network.ts';

@@ -1,7 +1,7 @@
 // Delays the stop of a removed member until the others know of its removal.
 
 import { wait } from '../../../lib/process/scheduler.ts';
-import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_POLL_MS } from '../parts/limits.ts';
+import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 /**

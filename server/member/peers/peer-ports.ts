@@ -20,13 +20,13 @@ import { type Message, MessageType, type SnapshotMetadata } from '../../raft/typ
 import { leastCopyBytes } from '../../storage/rocks/generations/reclaim.ts';
 import { leftByCopy } from '../../storage/rocks/room-check.ts';
 import { v2SnapshotData } from '../boot/v2-content.ts';
-import { checkPromotion } from '../parts/call-access.ts';
 import {
   SMALL_INDEX_RECORDS_MAX,
   SNAPSHOT_CATCH_UP_MS,
   SNAPSHOT_POLL_MS,
   SNAPSHOT_READ_BYTES_PER_MS,
-} from '../parts/limits.ts';
+} from '../components/limits.ts';
+import { checkPromotion } from '../parts/call-access.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { ownStatus } from './own-status.ts';

@@ -3,7 +3,7 @@
 
 import type { SurveyedPeers } from '../../cluster/damage-survey.ts';
 import { type PublishedStatus, readStatus } from '../../cluster/member-status.ts';
-import { SURVEY_KEPT_MS, SURVEY_POLL_MS } from '../parts/limits.ts';
+import { SURVEY_KEPT_MS, SURVEY_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 /** `absent`: no answer within an election timeout. `unknown`: the first request is under way. */

@@ -12,7 +12,7 @@ import { HTTP_BODY_BYTES_MAX } from '../../listen/limits.ts';
 import { listen } from '../../listen/listen.ts';
 import type { Listeners, ListenHandlers, ListenOptions } from '../../listen/types.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
-import { DAMAGED, registerRepairMetrics } from '../parts/disk-health.ts';
+import { DAMAGED, registerRepairMetrics } from '../components/disk-health.ts';
 import type { EdgeContext } from '../parts/member-edges.ts';
 import { repairStatusServer } from '../peers/own-status.ts';
 import { openPeerListeners } from '../peers/peer-listeners.ts';

@@ -5,9 +5,9 @@ import type { Gauge } from '../../../lib/base/metrics.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { WATCHER_BYTES } from '../../mvcc/limits.ts';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.ts';
-import { CONNECTION_BYTES, FREE_SPACE_POLL_MS } from '../parts/limits.ts';
+import { CONNECTION_BYTES, FREE_SPACE_POLL_MS } from '../components/limits.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { alarmName } from './maintenance.ts';
 
 export function registerHealthMetrics(member: MemberParts, grpc: GrpcServer): void {

@@ -16,7 +16,7 @@ import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';
 import { hashStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { SnapshotBytes } from '../../storage/snapshot-export.ts';
-import { SPACE_POLL_MS } from '../parts/limits.ts';
+import { SPACE_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
 type Member = Parts<

@@ -23,10 +23,10 @@ import { registerTenantMetrics } from '../../rpc/tenants/tenant-metrics.ts';
 import { TenantReports } from '../../rpc/tenants/tenant-reports.ts';
 import { WatchShare } from '../../rpc/tenants/watch-share.ts';
 import type { WatchServiceDeps } from '../../rpc/watch-service.ts';
-import { GRPC_OVERHEAD_BYTES, SHARED_FRACTION, WATCH_HEAP_FRACTION } from '../parts/limits.ts';
+import { GRPC_OVERHEAD_BYTES, SHARED_FRACTION, WATCH_HEAP_FRACTION } from '../components/limits.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import { timeOf } from '../parts/member-host.ts';
 import type { Parts } from '../parts/member-parts.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { ConnectionShare } from '../sockets/connection-share.ts';
 
 type Member = Parts<'host' | 'config' | 'auth' | 'v2' | 'node' | 'access' | 'registry'>;

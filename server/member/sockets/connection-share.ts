@@ -7,7 +7,7 @@ import { FairShare } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import { printAddress } from '../../listen/listen-url.ts';
-import { ROOT_CONNECTIONS_FRACTION, ROOT_LOGIN_MS, SHARED_FRACTION } from '../parts/limits.ts';
+import { ROOT_CONNECTIONS_FRACTION, ROOT_LOGIN_MS, SHARED_FRACTION } from '../components/limits.ts';
 
 export interface ConnectionShareDeps {
   readonly auth: { readonly isEnabled: boolean };

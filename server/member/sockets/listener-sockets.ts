@@ -2,7 +2,7 @@
 
 import type { ServerConfig } from '../../config/config.ts';
 import type { ListenOptions } from '../../listen/types.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 
 export function listenerSockets(
   config: ServerConfig,

@@ -8,7 +8,7 @@ import {
   memoryVolumeBytes,
   systemMemoryBytes,
 } from '../../../server/host/memory-limit.ts';
-import { findMemoryBudget } from '../../../server/member/parts/memory-limit.ts';
+import { findMemoryBudget } from '../../../server/member/components/memory-limit.ts';
 
 const V2 = '1 0 0:1 / /cg rw shared:4 - cgroup2 cgroup2 rw';
 const v1 = (root: string) => `${V2}\n2 0 0:2 ${root} /my\\040cg rw - cgroup cgroup rw,cpu,memory`;

@@ -1,8 +1,8 @@
 // Goal: a member says once that its memory limit has changed, and ignores a failed read.
 
 import { expect, it } from 'vitest';
+import { POLLS_PER_LIMIT_CHECK } from '../../../server/member/components/limits.ts';
 import { watchMemoryLimit } from '../../../server/member/duties/limit-change.ts';
-import { POLLS_PER_LIMIT_CHECK } from '../../../server/member/parts/limits.ts';
 
 it.each([
   [[2048, 2048], []],

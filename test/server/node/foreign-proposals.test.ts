@@ -12,7 +12,7 @@ import {
 } from '../../../lib/proto/gen/raft-internal.ts';
 import { memberContext, newMember } from '../../../server/cluster/member.ts';
 import { MembershipStore } from '../../../server/cluster/membership-store.ts';
-import { createRaftMembership } from '../../../server/member/parts/raft-membership.ts';
+import { createRaftMembership } from '../../../server/member/components/raft-membership.ts';
 import { FOREIGN_COMMANDS_MAX } from '../../../server/node/limits.ts';
 import { ForeignProposals } from '../../../server/node/propose/foreign-proposals.ts';
 import { EntryType, MessageType } from '../../../server/raft/types.ts';

@@ -5,7 +5,7 @@ import { encodeLeaseCheckpointRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { type LeaderLeases, LeaseAccess } from '../../node/lease/lease-access.ts';
 import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
-import type { Parts } from './member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 
 /** Leases as clients of this member see them. */
 export function createLeaseAccess(
