@@ -1,4 +1,4 @@
-// The interfaces through which rpc and http use the node without depending on its internals.
+// The interfaces through which rpc, http and duties use the node without depending on its internals.
 
 import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
@@ -44,3 +44,9 @@ export interface OwnProposer {
     done?: (outcome: ApplyOutcome) => void,
   ): void;
 }
+
+/** What a background duty needs of the node. */
+export interface DutyNode
+  extends OwnProposer,
+    Pick<Proposer, 'readIndex'>,
+    Pick<RaftView, 'leader' | 'isLeader'> {}

@@ -9,13 +9,13 @@ import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
 import { encodeClusterMemberAttrSetRequest } from '../../../lib/proto/gen/membership.ts';
 import { encodeCompactionRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import type { DutyNode } from '../api.ts';
 import { PUBLISH_REPEAT_MS, PUBLISH_RETRY_MS, VERSION_MONITOR_INTERVAL_MS } from '../limits.ts';
-import type { Node } from '../node.ts';
 import type { AutoCompactor } from './auto-compactor.ts';
 import { VersionMonitor, type VersionMonitorDeps } from './version-monitor.ts';
 
 export interface ClusterDutiesDeps extends VersionMonitorDeps {
-  readonly node: Node;
+  readonly node: DutyNode;
   readonly memberId: bigint;
   readonly name: string;
   readonly clientUrls: readonly string[];

@@ -9,13 +9,13 @@ import { encodeDowngradeInfoSetRequest } from '../../../lib/proto/gen/membership
 import { DowngradeAction, type DowngradeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { MembershipStore } from '../../cluster/membership-store.ts';
-import type { Node } from '../node.ts';
+import type { DutyNode } from '../api.ts';
 
 /** The cluster's version as major.minor, or why the request is refused. */
 export type DowngradeDone = (result: string | EtcdError) => void;
 
 interface Parts {
-  readonly node: Node;
+  readonly node: DutyNode;
   readonly membership: MembershipStore;
 }
 

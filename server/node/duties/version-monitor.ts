@@ -9,13 +9,13 @@ import {
   encodeDowngradeInfoSetRequest,
 } from '../../../lib/proto/gen/membership.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
-import type { Node } from '../node.ts';
+import type { DutyNode } from '../api.ts';
 
 /** etcd: the cluster uses the oldest version until all member versions are known. */
 const FIRST_CLUSTER_VERSION = '3.0.0';
 
 export interface VersionMonitorDeps {
-  readonly node: Node;
+  readonly node: DutyNode;
   /** major.minor.0: the highest cluster version this server supports. */
   readonly serverMinorVersion: string;
   readonly clusterVersion: () => string | undefined;
