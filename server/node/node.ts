@@ -1,12 +1,13 @@
 // A running member: combines Raft, the store, leases and alarms to serve requests. This file wires
 // the components together, manages their lifecycle, and decides refusals and timeouts.
 
+import { uint64Bytes } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Cancel } from '../../lib/process/scheduler.ts';
 import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
 import { encodeRaftRequest } from '../../lib/proto/hot.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
-import type { Applier } from '../apply/applier.ts';
+import { Applier } from '../apply/applier.ts';
 import { decodeCommand, withEtcdPayload } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
@@ -19,6 +20,7 @@ import {
   type SoftState,
 } from '../raft/types.ts';
 import type { Proposer, RaftView } from './api.ts';
+import { AppendBrake } from './append-brake.ts';
 import { ApplyQueue } from './apply-queue.ts';
 import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
 import { Leadership } from './duties/leadership.ts';
@@ -29,17 +31,17 @@ import { LeaseKeeper } from './lease/lease-keeper.ts';
 import { LeaseProposer } from './lease/lease-proposer.ts';
 import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
 import type { NodeDeps, NodeOptions } from './node-deps.ts';
-import { createApplier, createLoop, createReads } from './node-parts.ts';
 import { ForeignProposals } from './propose/foreign-proposals.ts';
 import { NoSpaceAlarm, proposeNoSpace } from './propose/no-space-alarm.ts';
 import { ProposalScreen } from './propose/proposal-screen.ts';
 import { type Caller, Proposal, type ProposalListener, Proposals } from './propose/proposals.ts';
 import { RequestIdGenerator } from './propose/request-id.ts';
 import { WritePacer } from './propose/write-pacer.ts';
-import type { ReadIndexQueue, ReadListener } from './read/read-index.ts';
+import { ReadIndexQueue, type ReadListener } from './read/read-index.ts';
 import { SlicedReads } from './read/sliced-reads.ts';
-import type { ReadyLoop } from './ready-loop.ts';
+import { ReadyLoop } from './ready-loop.ts';
 import { SlowRequests } from './slow-requests.ts';
+import { SnapshotInstalls } from './snapshot-installs.ts';
 import { StallGuard } from './stall-guard.ts';
 import { StoreCommits } from './store-commits.ts';
 import { Background } from './work/background.ts';
@@ -85,14 +87,9 @@ export class Node implements Proposer {
     this.#requestTimeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * options.electionTimeoutMs;
     this.ids = new RequestIdGenerator(deps.memberId, deps.clock.wallMs());
     this.background = new Background(deps.store, deps, options, () => this.#commits.commitAll());
-    const appliedIndex = (): number => this.#entries.appliedIndex;
-    this.applier = createApplier(deps, options, {
-      onCompaction: () => this.background.compact(),
-      onNoSpace: () => this.#noSpace.raise(),
-      appliedIndex,
-    });
+    this.applier = this.#createApplier();
     this.#foreign = new ForeignProposals({ ...deps, applier: this.applier });
-    this.#reads = createReads(deps, this.ids, appliedIndex, this.#requestTimeoutMs);
+    this.#reads = this.#createReads();
     this.contact = new LeaderContact(
       { ...deps, onCutOff: (sinceMs) => this.#reads.failAskedBefore(sinceMs) },
       options.electionTimeoutMs / options.heartbeatIntervalMs,
@@ -427,6 +424,32 @@ export class Node implements Proposer {
 
   // ---- construction
 
+  #createApplier(): Applier {
+    return new Applier({
+      ...this.#deps,
+      quotaBytes: this.#options.quotaBytes,
+      persistCheckpoints: this.#options.persistLeaseCheckpoints,
+      onLastQuotaRemoved: () => this.#snapshots.forgetHistory(),
+      onCompaction: () => this.background.compact(),
+      onNoSpace: () => this.#noSpace.raise(),
+      appliedIndex: () => this.#entries.appliedIndex,
+    });
+  }
+
+  #createReads(): ReadIndexQueue {
+    const { raft, metrics } = this.#deps;
+    return new ReadIndexQueue(
+      {
+        nextContext: () => uint64Bytes(this.ids.next()),
+        readIndex: (context) => void raft.readIndex(context),
+        appliedIndex: () => this.#entries.appliedIndex,
+        onSlow: () => metrics.slowReadIndexes.inc(),
+        onFailed: () => metrics.readIndexesFailed.inc(),
+      },
+      this.#requestTimeoutMs,
+    );
+  }
+
   #createEntryApplier(): EntryApplier {
     return new EntryApplier(
       {
@@ -460,18 +483,55 @@ export class Node implements Proposer {
   }
 
   #createLoop(): ReadyLoop {
-    return createLoop(this.#deps, this.#options, {
-      applier: this.applier,
-      background: this.background,
-      commits: this.#commits,
-      contact: this.contact,
-      entries: this.#entries,
+    const deps = this.#deps;
+    const installs = this.#createInstalls();
+    const { backlogBytesMax = () => Number.POSITIVE_INFINITY } = this.#options;
+    const backlogBytes = (): number => this.#queue.waitingBytes + deps.raft.blockedBytes;
+    const brake = new AppendBrake(() => backlogBytes() > backlogBytesMax());
+    return new ReadyLoop({
+      ...deps,
+      log: deps.metrics.entryTimes.timed(deps.log, deps.clock),
       proposals: this.#proposals,
-      queue: this.#queue,
       reads: this.#reads,
-      onSoftState: (state) => this.#onSoftState(state),
-      flush: (acknowledgement) => this.#flush(acknowledgement),
-      wake: () => this.#loop.wake(),
+      contact: this.contact,
+      effects: {
+        onSoftState: (state) => this.#onSoftState(state),
+        saveSnapshot: (snapshot, saved) => installs.save(snapshot, saved),
+        onSnapshotPersisted: (snapshot) => installs.install(snapshot),
+        send: (messages) => deps.send(brake.pass(messages)),
+        apply: (entries) => {
+          deps.onCommitted?.(entries);
+          this.#queue.add(entries);
+        },
+        appliedIndex: () => this.#entries.appliedIndex,
+        flush: () => this.#flush(brake.release()),
+      },
+    });
+  }
+
+  /** The store is replaced while Raft keeps running. Entries committed meanwhile are queued. */
+  #createInstalls(): SnapshotInstalls {
+    const { installer, raft, metrics } = this.#deps;
+    return new SnapshotInstalls({
+      installer,
+      pause: (done) =>
+        this.#queue.hold(() => {
+          // Nothing staged may outlive the store that is about to be replaced.
+          this.#commits.commit();
+          done();
+        }),
+      onInstalled: ({ metadata: { index, term } }) => {
+        this.#entries.reset(index, term);
+        this.applier.restore();
+        this.#snapshots.recordSnapshot(index);
+        raft.applied(index);
+        this.#loop.wake();
+      },
+      resume: () => {
+        this.#queue.release();
+        this.background.compact();
+      },
+      onBusy: (isBusy) => metrics.snapshotsInApply.set(isBusy ? 1 : 0),
       isStopped: () => this.#isStopped,
     });
   }
