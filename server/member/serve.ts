@@ -38,7 +38,39 @@ interface Built {
   readonly links: MemberLinks;
   readonly survey: PeerSurvey;
   readonly handOver: HandOver;
+  readonly onRemoved: () => void;
+  readonly onFatal: (error: unknown) => void;
 }
+
+/** Background work, by name in the order of starting. What it returns is called at a stop. */
+type Duties = Readonly<Record<string, (built: Built, logging: Logging) => Cancel | undefined>>;
+
+/** They start right after Raft. */
+const MEMBER_DUTIES: Duties = {
+  'election advance': advanceElection,
+  learners: ({ member, links }, logging) =>
+    startLearnerDuties(
+      member,
+      links.activeSinceMs,
+      logging.logger('member/duties/learner-duties.ts'),
+    ),
+  space: ({ member, ...hooks }, logging) =>
+    startSpaceDuties(member, { ...hooks, logger: logging.logger('member/duties/space-duties.ts') }),
+  memory: ({ member }, logging) =>
+    startMemoryDuties(member, logging.logger('member/duties/memory-duties.ts')),
+  'v2 expiry': ({ member }) => startV2Expiry(member),
+};
+
+/** They start once there is a quorum, and are the first to stop. */
+const UPKEEP_DUTIES: Duties = {
+  priority: ({ member: { host, config, node, disk } }) =>
+    host.scheduler.every(config.electionTimeoutMs, () => {
+      node.leadership.followPriority(disk.fitness === 'fit');
+      node.wake();
+    }),
+  'index keeper': ({ member }) => void member.indexKeeper.start(),
+  'store upgrade': ({ member, onFatal }) => void member.storage.upgrade?.().catch(onFatal),
+};
 
 export class RunningServer {
   readonly #config: ServerConfig;
@@ -153,7 +185,7 @@ export class RunningServer {
     await life.onStop({ name: 'survey', phase: 'peers', close: () => edges.repairPeers.close() });
     const handOver = new HandOver(member, { survey, activeSinceMs: links.activeSinceMs });
     member.node.stalls.onLeaderTick = (reason): void => handOver.tick(reason);
-    this.#built = { member, links, survey, handOver };
+    this.#built = { member, links, survey, handOver, onRemoved, onFatal };
     await this.#declareStop(this.#built);
     host.onBuilt?.(member);
     return this.#built;
@@ -204,7 +236,8 @@ export class RunningServer {
   }
 
   /** Takes the member's place in the cluster. */
-  async #join({ member, links, survey, handOver }: Built): Promise<void> {
+  async #join(built: Built): Promise<void> {
+    const { member, links } = built;
     const { config, host, disk, duties } = member;
     const [life, logging] = [this.#life, this.#logging];
     await links.openPeers();
@@ -236,76 +269,42 @@ export class RunningServer {
     this.#undoTakeover = undefined;
     await life.start({ name: 'raft', phase: 'node', start: () => startNode(member) });
     host.onListening?.();
-    await this.#repeat('election advance', () => this.#startElectionAdvance(member, links));
-    const learners = logging.logger('member/duties/learner-duties.ts');
-    await this.#repeat('learners', () => startLearnerDuties(member, links.activeSinceMs, learners));
-    const space = {
-      logger: logging.logger('member/duties/space-duties.ts'),
-      ...{ survey, handOver, links },
-      onRemoved: (): void => this.#onRemoved('known'),
-      onFatal: (error: unknown): void => this.#fail(error),
-    };
-    await this.#repeat('space', () => startSpaceDuties(member, space));
-    const memory = logging.logger('member/duties/memory-duties.ts');
-    await this.#repeat('memory', () => startMemoryDuties(member, memory));
-    await this.#repeat('v2 expiry', () => startV2Expiry(member));
-    await new Promise<void>((published, reject) => {
-      // A member that has stepped back cannot reach a quorum, but must still serve its status.
-      disk.onOutage(() => disk.space === 'out' && published());
-      const logger = logging.logger('member/boot/raise-revision.ts');
-      const start = (): Cancel =>
-        raiseRevision(member, links, logger, () => duties.start(published));
-      const close = (cancel: Cancel): void => {
+    await this.#startAll(MEMBER_DUTIES, 'duties', built);
+    const published = Promise.withResolvers<void>();
+    // A member that has stepped back cannot reach a quorum, but must still serve its status.
+    disk.onOutage(() => disk.space === 'out' && published.resolve());
+    const raiseLogger = logging.logger('member/boot/raise-revision.ts');
+    await life.start({
+      name: 'cluster duties',
+      phase: 'duties',
+      start: () => raiseRevision(member, links, raiseLogger, () => duties.start(published.resolve)),
+      close: (cancel) => {
         cancel();
         duties.stop();
-      };
-      life.start({ name: 'cluster duties', phase: 'duties', start, close }).catch(reject);
+      },
     });
+    await published.promise;
     await life.start({ name: 'periodic checks', phase: 'duties', start: () => checks.start() });
     await checks.whenRecovered();
   }
 
   /** Starts what needs a quorum. */
-  async #serve({ member, links }: Built): Promise<void> {
+  async #serve(built: Built): Promise<void> {
+    const { member, links } = built;
     await applyRootPassword(member, this.#logger);
     await resetPassword({ ...member, clock: member.host.clock, logger: this.#logger }, () =>
       member.host.openDirectory?.(member.config).takePasswordRequest?.(),
     );
-    const { indexKeeper, storage, host, config, node, disk } = member;
-    const followPriority = (): Cancel =>
-      host.scheduler.every(config.electionTimeoutMs, () => {
-        node.leadership.followPriority(disk.fitness === 'fit');
-        node.wake();
-      });
-    await this.#repeat('priority', followPriority, 'upkeep');
-    const life = this.#life;
-    await life.start({ name: 'index keeper', phase: 'upkeep', start: () => indexKeeper.start() });
-    await life.start({
-      name: 'store upgrade',
-      phase: 'upkeep',
-      start: () => void storage.upgrade?.().catch((error: unknown) => this.#fail(error)),
-    });
+    await this.#startAll(UPKEEP_DUTIES, 'upkeep', built);
     await links.serve();
     this.#repair.served();
   }
 
-  /** A component that is only a timer. */
-  #repeat(name: string, start: () => Cancel, phase: Phase = 'duties'): Promise<Cancel> {
-    return this.#life.start({ name, phase, start, stop: (cancel) => cancel() });
-  }
-
-  #startElectionAdvance({ config, membership, node }: MemberParts, links: MemberLinks): Cancel {
-    // A single member becomes leader immediately.
-    if (membership.members().length === 1) return nothing;
-    return startElectionAdvance({
-      isEnabled: config.initialElectionTickAdvance,
-      electionTicks: electionTicks(config),
-      activePeers: () => links.activePeers(),
-      hasLeader: () => node.leader !== 0n,
-      advanceTicks: (ticks) => node.advanceTicks(ticks),
-      scheduler: this.#host.scheduler,
-      logger: this.#logging.logger('member/duties/election-advance.ts'),
-    });
+  async #startAll(duties: Duties, phase: Phase, built: Built): Promise<void> {
+    for (const [name, begin] of Object.entries(duties)) {
+      const start = (): Cancel | undefined => begin(built, this.#logging);
+      await this.#life.start({ name, phase, start, stop: (cancel) => cancel?.() });
+    }
   }
 
   /** The member is built before its links, and calls none of these until it starts. */
@@ -358,6 +357,21 @@ export class RunningServer {
       .then(() => this.stop())
       .then(this.#host.onRemoved, (error: unknown) => this.#fail(error));
   }
+}
+
+function advanceElection({ member, links }: Built, logging: Logging): Cancel | undefined {
+  const { config, membership, node, host } = member;
+  // A single member becomes leader immediately.
+  if (membership.members().length === 1) return undefined;
+  return startElectionAdvance({
+    isEnabled: config.initialElectionTickAdvance,
+    electionTicks: electionTicks(config),
+    activePeers: () => links.activePeers(),
+    hasLeader: () => node.leader !== 0n,
+    advanceTicks: (ticks) => node.advanceTicks(ticks),
+    scheduler: host.scheduler,
+    logger: logging.logger('member/duties/election-advance.ts'),
+  });
 }
 
 function startNode({ node }: MemberParts): void {
