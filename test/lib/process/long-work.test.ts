@@ -47,6 +47,13 @@ it('fills a slice with short jobs, and serves owners in rotation', () => {
   expect(steps).toEqual(['noisy', 'quiet', 'noisy', 'noisy']);
 });
 
+it("keeps a job in its owner's turn after each slice", () => {
+  const { scheduler, steps, work, jobOf } = createWork();
+  for (const owner of ['noisy', 'noisy', 'noisy', 'quiet']) work.runLater(jobOf(owner, 1000));
+  for (let turn = 0; turn < 24; turn++) scheduler.turn();
+  expect(steps.filter((owner) => owner === 'quiet')).toHaveLength(steps.length / 2);
+});
+
 it('pauses when a job asks for it, without keeping the process busy', () => {
   const { scheduler, steps, work, jobOf } = createWork();
   const pausesMs = [0, 10];

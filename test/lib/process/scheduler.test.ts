@@ -1,7 +1,7 @@
 // Goal: what repeats keeps its pace on a busy machine. Method: the arithmetic on numbers, and
 // stepped timers. A failure means election timeouts longer than those of etcd, and writes that wait
 // for them.
-import { describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ALIGNED_SCHEDULER, nextDueMs, PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { ROOT } from '../../support/paths.ts';
 import { mustRun } from '../../support/run.ts';
@@ -12,6 +12,10 @@ vi.mock('../../../lib/process/real-timers.ts', () => ({
   setTimeout: (task: () => void, delayMs: number) => setTimeout(task, delayMs),
   clearTimeout: (timer: NodeJS.Timeout) => clearTimeout(timer),
 }));
+
+afterEach(() => {
+  vi.useRealTimers();
+});
 
 describe('repeating', () => {
   it('has fixed places in time', () => {
@@ -33,7 +37,6 @@ describe('repeating', () => {
     vi.advanceTimersByTime(1000);
     cancel();
     vi.advanceTimersByTime(1000);
-    vi.useRealTimers();
     expect(runsMs).toEqual([100, 200, 300, 400, 500, 600, 700, 800, 900, 1000]);
   });
 
@@ -50,7 +53,6 @@ describe('repeating', () => {
     });
     vi.advanceTimersByTime(3000);
     for (const cancel of cancels) cancel();
-    vi.useRealTimers();
     expect(new Set(runs.map(({ intervalMs }) => intervalMs)).size).toBe(4);
     for (const { intervalMs, atMs, gapMs } of runs) {
       expect(gapMs).toBeGreaterThanOrEqual(intervalMs);
@@ -95,18 +97,14 @@ it.each([
 ] as const)('keeps a delay of 60 days in `%s`, which no single timer can', (kind, count) => {
   const delayMs = 60 * 86_400_000;
   vi.useFakeTimers();
-  try {
-    const [task, canceled] = [vi.fn(), vi.fn()];
-    PROCESS_SCHEDULER[kind](delayMs, task);
-    const cancel = PROCESS_SCHEDULER[kind](delayMs, canceled);
-    for (const stepMs of [10, delayMs - 11]) {
-      vi.advanceTimersByTime(stepMs);
-      expect(task).not.toHaveBeenCalled();
-    }
-    cancel();
-    vi.advanceTimersByTime(delayMs + 1);
-    expect([task.mock.calls.length, canceled.mock.calls.length]).toEqual([count, 0]);
-  } finally {
-    vi.useRealTimers();
+  const [task, canceled] = [vi.fn(), vi.fn()];
+  PROCESS_SCHEDULER[kind](delayMs, task);
+  const cancel = PROCESS_SCHEDULER[kind](delayMs, canceled);
+  for (const stepMs of [10, delayMs - 11]) {
+    vi.advanceTimersByTime(stepMs);
+    expect(task).not.toHaveBeenCalled();
   }
+  cancel();
+  vi.advanceTimersByTime(delayMs + 1);
+  expect([task.mock.calls.length, canceled.mock.calls.length]).toEqual([count, 0]);
 });
