@@ -1,5 +1,5 @@
-// Every limit of the product is declared in a limits.ts, with the reason for its value. The sources
-// are read as text; a failure names the file and the constant.
+// Every limit of the product is a named constant, with the reason for its value. The sources are
+// read as text; a failure names the file and the constant.
 import { describe, expect, it } from 'vitest';
 import { sources } from './support/sources.ts';
 
@@ -17,23 +17,30 @@ const FIXED_NUMBERS: ReadonlySet<string> = new Set([
 ]);
 
 describe('limits', () => {
-  /** Files whose numbers are checked: programs and the parts of them. */
-  const owners = sources.filter(({ path }) => PRODUCT.test(path) && !path.endsWith('/limits.ts'));
+  const product = sources.filter(({ path }) => PRODUCT.test(path));
 
-  it('stand in limits.ts, with the reason for the number', () => {
+  it('have a name', () => {
     expect(
-      owners.flatMap(({ path, code }) => limitsIn(code).map((name) => `${path} ${name}`)),
+      product.flatMap(({ path, code }) => unnamedIn(code).map((name) => `${path} ${name}`)),
     ).toEqual([]);
   });
 
   it('have a reason', () => {
-    // A group shares the comment above its first.
-    const bare = sources
-      .filter(({ path }) => path.endsWith('/limits.ts'))
-      .flatMap(({ path, text }) =>
-        [...text.matchAll(/\n\nexport const (\w+)/g)].map(([, name]) => `${path} ${name}`),
-      );
+    const bare = product.flatMap(({ path, text, code }) => {
+      const names = path.endsWith('/limits.ts') ? exportsOf(code) : constantsIn(code);
+      return names.filter((name) => !hasReason(text, name)).map((name) => `${path} ${name}`);
+    });
     expect(bare).toEqual([]);
+  });
+
+  it('share the reason above the first of their group', () => {
+    const text = [
+      ...['// The header of the file.', '', 'const FIRST_MAX = 1;', ''],
+      ...['/** Why. */', 'const A_MAX =', '  2;', 'export const B_MAX = 3;', ''],
+      ...['const C_MAX = 4;', 'function f() {', '  const D_MAX = 5;', '}'],
+    ].join('\n');
+    const names = ['FIRST_MAX', 'A_MAX', 'B_MAX', 'C_MAX', 'D_MAX'];
+    expect(names.filter((name) => hasReason(text, name))).toEqual(['A_MAX', 'B_MAX']);
   });
 
   it('are told from units, widths of fields and what follows from other numbers', () => {
@@ -60,14 +67,32 @@ describe('limits', () => {
   });
 });
 
-/** Names of the limits that code gives a number: constants, and options with a time. */
 function limitsIn(code: string): readonly string[] {
-  const constants = /\bconst ([A-Z][A-Z\d_]*)(?:: number)? = ([\d_x.*+\s()<-]+);/g;
-  const options = /\b(\w*(?:[tT]imeout|[iI]nterval|Ms|Msecs)): [1-9][\d_]*\b/g;
-  const named = [...code.matchAll(constants)]
+  return [...constantsIn(code), ...unnamedIn(code)];
+}
+
+/** Names of the constants that are limits. */
+function constantsIn(code: string): readonly string[] {
+  return [...code.matchAll(/\bconst ([A-Z][A-Z\d_]*)(?:: number)? = ([\d_x.*+\s()<-]+);/g)]
     .filter(([, name = '', value = '']) => isLimit(name, value))
     .map(([, name = '']) => name);
-  return [...named, ...[...code.matchAll(options)].map(([, name = '']) => name)];
+}
+
+/** Names of the options that are given a time as a bare number. */
+function unnamedIn(code: string): readonly string[] {
+  const options = /\b(\w*(?:[tT]imeout|[iI]nterval|Ms|Msecs)): [1-9][\d_]*\b/g;
+  return [...code.matchAll(options)].map(([, name = '']) => name);
+}
+
+function exportsOf(code: string): readonly string[] {
+  return [...code.matchAll(/^export const (\w+)/gm)].map(([, name = '']) => name);
+}
+
+/** Whether the paragraph that declares a constant at the top level begins with a comment. */
+function hasReason(text: string, name: string): boolean {
+  const declaration = new RegExp(`^(?:export )?const ${name}\\b`, 'm');
+  const paragraph = text.split('\n\n').find((one) => declaration.test(one));
+  return paragraph?.startsWith('/') === true;
 }
 
 /** Sizes below a kilobyte are widths of fields, unless the name says more. */
