@@ -88,11 +88,11 @@ function exportsOf(code: string): readonly string[] {
   return [...code.matchAll(/^export const (\w+)/gm)].map(([, name = '']) => name);
 }
 
-/** Whether the paragraph that declares a constant at the top level begins with a comment. */
+/** Whether the paragraph that declares a constant at the top level has a comment above it. */
 function hasReason(text: string, name: string): boolean {
   const declaration = new RegExp(`^(?:export )?const ${name}\\b`, 'm');
   const paragraph = text.split('\n\n').find((one) => declaration.test(one));
-  return paragraph?.startsWith('/') === true;
+  return /^\/[*/]/m.test(paragraph?.split(declaration)[0] ?? '');
 }
 
 /** Sizes below a kilobyte are widths of fields, unless the name says more. */
