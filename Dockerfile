@@ -17,7 +17,7 @@ COPY package.json package-lock.json ./
 # No scripts: the store's would compile, on arm64 with flags for x86-64, and no other one does anything for the image.
 RUN npm ci --ignore-scripts
 # Apart from the rest, and with what it imports alone: a change of our code does not compile RocksDB again.
-COPY lib/base/limits.ts lib/base/message-of.ts ./lib/base/
+COPY lib/base/message-of.ts ./lib/base/
 COPY lib/process/limits.ts lib/process/output.ts ./lib/process/
 COPY scripts/build-addon.ts ./scripts/
 COPY scripts/image/addon.ts scripts/image/addon-plan.ts scripts/image/addon-sources.ts scripts/image/debian-packages.ts \

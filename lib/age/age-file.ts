@@ -11,7 +11,7 @@ import { assert } from '../base/assert.ts';
 import { blocksOf } from '../process/blocks.ts';
 import { AgeError, damaged } from './age-error.ts';
 import { type Keys, loadLibrary } from './keys.ts';
-import { BATCH_CHUNKS, CHUNK_BYTES, HEADER_BYTES_MAX } from './limits.ts';
+import { CHUNK_BYTES } from './limits.ts';
 import {
   type Batch,
   payloadKey,
@@ -22,6 +22,12 @@ import {
   TAG_BYTES,
   unseal,
 } from './payload.ts';
+
+/** Room for a hundred post-quantum recipients. A file without the end of a header is damaged. */
+const HEADER_BYTES_MAX = 256 * 1024;
+
+/** Chunks handled at once. Each batch waits for a turn of a busy member's event loop. */
+const BATCH_CHUNKS = 16;
 
 const LABEL = 'etcd-ts-recipients';
 const NONCE_BYTES = 16;

@@ -10,7 +10,9 @@ import { AGE_RECIPIENTS_MAX } from '../base/limits.ts';
 import { messageOf } from '../base/message-of.ts';
 import { decodeText } from '../process/text-file.ts';
 import { AgeError } from './age-error.ts';
-import { KEY_FILE_BYTES_MAX } from './limits.ts';
+
+/** Hundreds of keys. A larger file is something else, such as the snapshot. */
+const KEY_FILE_BYTES_MAX = 1024 * 1024;
 
 export interface KeySources {
   readonly recipients?: readonly string[];

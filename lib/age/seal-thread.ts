@@ -3,8 +3,13 @@ import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { noteBuffers } from '../process/garbage.ts';
 import { clearTimeout, setTimeout } from '../process/real-timers.ts';
-import { THREAD_IDLE_MS, THREAD_YOUNG_MEBIBYTES } from './limits.ts';
 import type { Batch } from './payload.ts';
+
+/** A member that no longer leads, or has no writes, gives the thread's memory back. */
+const THREAD_IDLE_MS = 60_000;
+
+/** The thread keeps no objects, so it needs no larger young generation. */
+const THREAD_YOUNG_MEBIBYTES = 1;
 
 const EXTENSION = extname(import.meta.url);
 

@@ -4,7 +4,14 @@
 // It advances in ticks, and a late tick counts only up to a bound. Each tick takes
 // a turn of the event loop, in which all waiting input is read. So the timer is exact while the
 // process keeps up, slows down with a process that is throttled or paused, and always ends.
-import { ATTENDING_TICK_MS, ATTENDING_TICK_MS_MAX } from './limits.ts';
+
+/** Most answers arrive within the first tick of a timer that counts attended time. */
+const ATTENDING_TICK_MS = 25;
+/**
+ * The most that a tick counts for. It covers one period of a CPU limit, so a throttled process that
+ * keeps up with its input still notices a slow answer. A second has at least eight turns.
+ */
+const ATTENDING_TICK_MS_MAX = 125;
 
 export interface Timers {
   nowMs(): number;

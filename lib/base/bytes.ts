@@ -1,7 +1,8 @@
 // Compares, joins and prints byte strings. Keys and values are Uint8Array everywhere and are
 // ordered byte by byte, never by their text.
 
-import { WORDS_FROM_BYTES } from './limits.ts';
+/** Shorter byte strings are compared byte by byte, which is faster than creating word views. */
+const WORDS_FROM_BYTES = 1024;
 
 /** The empty byte string; shared, because an empty Uint8Array cannot be changed. */
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);

@@ -1,15 +1,26 @@
 // The memory pools for requests and responses, in the order in which a call uses them. They are
 // separate so that a call never waits for memory that only its own progress could free.
 
-import {
-  MEDIUM_FRACTION,
-  MEDIUM_RESPONSE_BYTES,
-  POOL_TICK_MS,
-  RESPONSE_PACE,
-  SMALL_RESPONSE_BYTES,
-  UPLOAD_PACE,
-} from './limits.ts';
+import { MEDIUM_RESPONSE_BYTES, SMALL_RESPONSE_BYTES } from './limits.ts';
 import { type Client, MemoryPool, type PoolOptions } from './memory-pool.ts';
+
+/** The fraction of a pool for one connection's medium responses. Large ones get half. */
+const MEDIUM_FRACTION = 0.625;
+
+/** The interval at which pools measure the progress of clients. */
+const POOL_TICK_MS = 100;
+
+/**
+ * The minimum pace of a reader: 64 KiB in 3 s. That outlasts a few lost packets, and leaves waiting
+ * clients part of etcdctl's timeout of 5 s.
+ */
+export const RESPONSE_PACE = { bytes: 65_536, ticks: 30, allowsForCrowds: true } as const;
+
+/**
+ * The minimum pace of an upload, about 1 MB/s. A slower one would block memory for seconds, so it
+ * continues without its reservation.
+ */
+const UPLOAD_PACE = { bytes: 262_144, ticks: 3 } as const;
 
 export const BODY_EVICTED = 'too many unfinished requests';
 

@@ -2,7 +2,17 @@
 // link many clients are slow, but they keep catching up, and their memory keeps the queue moving.
 // A client is stalled there only if it takes far longer than the others.
 
-import { CROWD_CLIENTS_MIN, CROWD_DELAY_FACTOR, CROWD_TICKS_MAX } from './limits.ts';
+/** The fewest slow clients in a crowd. Fewer free too little memory to keep a queue moving. */
+const CROWD_CLIENTS_MIN = 4;
+
+/**
+ * The multiple of a crowd's median delay after which a client is stalled. TCP shares a saturated
+ * link so unevenly that a healthy client can take ten times the median.
+ */
+const CROWD_DELAY_FACTOR = 12;
+
+/** The longest delay allowed in a crowd, and how long a client counts as slow: a minute. */
+const CROWD_TICKS_MAX = 600;
 
 /** The last time that a client caught up with its pace. */
 interface Recovery {

@@ -8,15 +8,28 @@
 import { assert } from './assert.ts';
 import { Crowd } from './crowd.ts';
 import { type Owner, ROOT_OWNER } from './fair-share.ts';
-import {
-  LAST_STEP_FACTOR,
-  MEDIUM_RESPONSE_BYTES,
-  NEWCOMER_FACTOR,
-  OVERDRAWN_FACTOR,
-  RESERVE_FACTOR,
-  SLOW_HOLD_TICKS,
-  STEP_BYTES,
-} from './limits.ts';
+import { MEDIUM_RESPONSE_BYTES, RESERVE_FACTOR, STEP_BYTES } from './limits.ts';
+
+/**
+ * The multiple for a response's last step. It is higher so that long responses cannot crowd out
+ * short ones.
+ */
+const LAST_STEP_FACTOR = 1.875;
+
+/**
+ * The multiple of its limit at which a pool admits no waiting request. Only bytes that cannot wait
+ * fill it this far.
+ */
+const OVERDRAWN_FACTOR = 2;
+
+/** A hold is slow once it has been behind its pace for a whole tick. */
+const SLOW_HOLD_TICKS = 2;
+
+/**
+ * Writes that wait for watchers can fill their pool for seconds. Up to this multiple of it, a
+ * connection with no write in progress still gets one in.
+ */
+const NEWCOMER_FACTOR = 9 / 8;
 
 /** A connection. A pool limits the total of each connection, and of each owner. */
 export interface Client {

@@ -1,7 +1,9 @@
 // Formats any thrown value. System errors name the operation and its target, as etcd and other Go
 // programs do: "open /x: permission denied", "dial tcp 127.0.0.1:2379: connect: connection
 // refused".
-import { MESSAGE_LENGTH_MAX } from './limits.ts';
+
+/** About a dozen lines. Only error messages that quote their input are longer. */
+const MESSAGE_LENGTH_MAX = 1_200;
 
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

@@ -1,7 +1,11 @@
 // Finds the names that a mistyped word was most likely meant to be: for commands, flags and keys of
 // files.
 
-import { EDITS_MAX, WORD_LENGTH_MAX } from './limits.ts';
+/** The most typos for which a name is still suggested. */
+const EDITS_MAX = 4;
+
+/** Longer than any flag, command or key. A comparison costs the product of both lengths. */
+const WORD_LENGTH_MAX = 100;
 
 /**
  * The names closest to `word`, in their original order: fewest letters added, dropped, changed or

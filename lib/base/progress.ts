@@ -1,7 +1,9 @@
 // Says how far a long piece of work is and how long the rest will take, at intervals.
 
 import { formatDurationNs } from './duration.ts';
-import { PROGRESS_INTERVAL_MS } from './limits.ts';
+
+/** Work that takes less reports no progress. */
+const PROGRESS_INTERVAL_MS = 10_000;
 
 /** The fields of a log line. */
 export type ProgressReport = { readonly percent: number; readonly 'time-left': string };

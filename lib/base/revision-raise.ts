@@ -4,8 +4,14 @@
 // mark, and the members agree on the revision through their log before they serve. See ADR 29.
 
 import { utf8Bytes } from './bytes.ts';
-import { CLOCK_EPOCH_MS, RESTORE_BUMP, REVISIONS_PER_MS } from './limits.ts';
+import { RESTORE_BUMP } from './limits.ts';
 import { mainOf, REVISION_KEY_BYTES } from './revision-key.ts';
+
+/** The pace of the revisions that restored clusters take from the clock. No cluster sustains it. */
+const REVISIONS_PER_MS = 100;
+
+/** When that count began. It stays within the 14 digits that Lua prints exactly until 2055. */
+const CLOCK_EPOCH_MS = 1_700_000_000_000;
 
 /**
  * This key of the bucket "meta" exists until the revision is raised. Go etcd ignores it. A restore

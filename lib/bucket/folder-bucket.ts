@@ -21,7 +21,9 @@ import {
 } from './bucket.ts';
 import { checkedBytes } from './checked-bytes.ts';
 import { entriesOf, sortedFiles, statusOf } from './folder-names.ts';
-import { PART_IDLE_MS_MAX } from './limits.ts';
+
+/** A temporary file that has not grown for a day has been abandoned. */
+const PART_IDLE_MS_MAX = 86_400_000;
 
 /** Only its owner and their group may read: backups hold every key. */
 const FILE_MODE = 0o640;

@@ -1,18 +1,5 @@
 // The limits of bucket access, each with its reason.
 
-/** S3 requires at least 5 MiB for all parts but the last. Larger parts cost more memory. */
-export const PART_BYTES_MIN = 8_388_608;
-export const SMALL_PART_BYTES = 5_242_880;
-/** S3 allows 10,000 parts. The margin covers rounding of the size. */
-export const PARTS_MAX = 9_000;
-/** Concurrent part uploads. Each part is held in memory. */
-export const PARTS_AT_ONCE = 3;
-
-/**
- * The AWS SDK refreshes keys five minutes before they expire, so key files are reread after 5 s.
- */
-export const KEYS_MS_MAX = 305_000;
-
 /** An address that does not answer is wrong, or behind a firewall. */
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** A server may be silent for this long while it verifies and joins the parts of a large file. */
@@ -30,9 +17,6 @@ export const S3_RETRY_MS = 200;
 export const S3_JITTER_MS = 50;
 export const S3_THROTTLED_JITTER_MS = 1000;
 export const S3_RETRY_AFTER_MS_MAX = 5000;
-
-/** A temporary file that has not grown for a day has been abandoned. */
-export const PART_IDLE_MS_MAX = 86_400_000;
 
 /** Keys that are listed to try a prefix: enough to get past a folder's marker and hidden files. */
 export const PREFIX_TRIAL_KEYS = 8;

@@ -23,7 +23,6 @@ import {
   taken,
 } from './bucket.ts';
 import { checkedBytes, ownMark } from './checked-bytes.ts';
-import { PART_BYTES_MIN, PARTS_AT_ONCE, PARTS_MAX, SMALL_PART_BYTES } from './limits.ts';
 import { openClient } from './s3-client.ts';
 import { resumable } from './s3-download.ts';
 import { explained, is, isDenied } from './s3-error.ts';
@@ -31,6 +30,14 @@ import { listKeys, type PageSource } from './s3-listing.ts';
 import { fetchPage } from './s3-page.ts';
 import { sortedByName } from './sorted-names.ts';
 import { readAuthority } from './store-agent.ts';
+
+/** S3 requires at least 5 MiB for all parts but the last. Larger parts cost more memory. */
+const PART_BYTES_MIN = 8_388_608;
+const SMALL_PART_BYTES = 5_242_880;
+/** S3 allows 10,000 parts. The margin covers rounding of the size. */
+const PARTS_MAX = 9_000;
+/** Concurrent part uploads. Each part is held in memory. */
+const PARTS_AT_ONCE = 3;
 
 /** Equivalent statuses and error codes of different servers. */
 const FREE = [404, 'NotFound', 'NoSuchKey'];

@@ -6,10 +6,15 @@ import { join } from 'node:path';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { BucketOptions } from '../base/bucket-options.ts';
 import { BucketError } from './bucket.ts';
-import { ATTEMPTS_MAX, CONNECT_TIMEOUT_MS, KEYS_MS_MAX, SILENCE_TIMEOUT_MS } from './limits.ts';
+import { ATTEMPTS_MAX, CONNECT_TIMEOUT_MS, SILENCE_TIMEOUT_MS } from './limits.ts';
 import { noteOperation } from './s3-error.ts';
 import { retryStrategyOf } from './s3-retries.ts';
 import { openAgent } from './store-agent.ts';
+
+/**
+ * The AWS SDK refreshes keys five minutes before they expire, so key files are reread after 5 s.
+ */
+const KEYS_MS_MAX = 305_000;
 
 /** Servers other than Amazon's mostly have no regions, and expect this one in signatures. */
 const DEFAULT_REGION = 'us-east-1';

@@ -2,9 +2,11 @@
 // the simulator steps its own.
 
 import { performance } from 'node:perf_hooks';
-import { SHARED_TICK_MS } from '../base/limits.ts';
 import { TIMER_EARLY_MS_MAX, TIMER_MS_MAX } from './limits.ts';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts';
+
+/** Repeating tasks share one wake-up at this interval, which is Raft's default tick. */
+const SHARED_TICK_MS = 100;
 
 /** Cancels a scheduled task. Has no effect if the task has already run. */
 export type Cancel = () => void;

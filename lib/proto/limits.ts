@@ -11,6 +11,3 @@ export const NESTING_MAX = 100;
  * of keys, and log collectors truncate or drop lines at 16 KiB.
  */
 export const REQUEST_TEXT_CHARS_MAX = 8192;
-
-/** For fewer rows, computing the size is faster than caching it. */
-export const COUNTED_ROWS_MIN = 2000;

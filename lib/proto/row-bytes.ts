@@ -1,7 +1,9 @@
 // Caches the encoded size of a response's rows. A pass over a million scattered rows takes too long
 // for one turn, so code that collects them incrementally also sums their size.
-import { COUNTED_ROWS_MIN } from './limits.ts';
 import { sizeBytes } from './writer.ts';
+
+/** For fewer rows, computing the size is faster than caching it. */
+const COUNTED_ROWS_MIN = 2000;
 
 const counted = new WeakMap<readonly Uint8Array[], number>();
 

@@ -34,7 +34,7 @@ import { applyAuth, isAuthCommand } from './auth-command.ts';
 import type { AuthCommand, Command, Publication } from './command.ts';
 import { commandRows, comparisonCost, isPlainTxn, valuesAtOnce } from './command-rows.ts';
 import { KeyWriter } from './key-writer.ts';
-import { APPLY_ROWS_MAX, COMPARISON_COST_MAX } from './limits.ts';
+import { APPLY_ROWS_MAX } from './limits.ts';
 import { commandCost, txnCost } from './quota.ts';
 import { executeRange } from './range.ts';
 import { RequestAccess } from './request-access.ts';
@@ -43,6 +43,12 @@ import { revokeInSteps } from './revoke-steps.ts';
 import { TenantStore } from './tenant-store.ts';
 import { applyTxn, checkedChoice, EMPTY_RANGE } from './txn.ts';
 import { applyTxnInSteps, deleteRangeInSteps } from './txn-steps.ts';
+
+/**
+ * Maximum cost of a transaction's range comparisons, which block all other writes. It equals about
+ * 5 s, a client's timeout.
+ */
+const COMPARISON_COST_MAX = 100_000_000;
 
 /** The membership's side of replicated commands. */
 export interface MembershipPort {

@@ -15,7 +15,10 @@ import { LARGE_VALUE_BYTES } from '../mvcc/limits.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
 import { readsRecords } from './compare.ts';
-import { APPLY_ROWS_MAX, READ_SLICE_VALUES, VALUE_COMPARISON_COST } from './limits.ts';
+import { APPLY_ROWS_MAX, READ_SLICE_VALUES } from './limits.ts';
+
+/** Cost of comparing a key's record, relative to comparing in the index (0.05 us). */
+const VALUE_COMPARISON_COST = 20;
 
 /** The cost in rows of loading one value, which may have any size. */
 function valueRows(store: MvccStore): number {

@@ -2,7 +2,9 @@
 // collections too slow.
 
 import { concatBytes } from '../../lib/base/bytes.ts';
-import { PACKED_BLOCK_KEYS } from './limits.ts';
+
+/** Keys that share one buffer: few enough to be copied in a step, however long they are. */
+const PACKED_BLOCK_KEYS = 128;
 
 interface Block {
   readonly bytes: Uint8Array;

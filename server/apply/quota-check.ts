@@ -6,9 +6,14 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import type { DeleteRangeRequest, PutRequest, RequestOp } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
-import { CREDITED_KEYS_MAX } from './limits.ts';
 import { type PrefixQuotas, type Quota, upperBound } from './prefix-quotas.ts';
 import type { Choice } from './txn.ts';
+
+/**
+ * Deleted keys that count in favour of a transaction at its quota: 1 ms to visit. All members must
+ * use the same number.
+ */
+const CREDITED_KEYS_MAX = 10_000;
 
 interface Growth {
   sizeBytes: number;

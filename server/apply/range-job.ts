@@ -15,12 +15,9 @@ import {
   READ_SLICE_BYTES,
   READ_SLICE_KEYS,
   READ_SLICE_VALUES,
-  RESPONSE_BYTES_MAX,
-  ROW_BYTES,
   SORT_SLICE_ROWS,
   STREAMED_BATCH_ROWS,
   STREAMED_SELECT_ROWS,
-  TOP_ROWS_MAX,
 } from './limits.ts';
 import {
   columnOf,
@@ -43,6 +40,18 @@ import { RowSort } from './row-sort.ts';
 import { SortValues } from './sort-values.ts';
 import { type RowForm, RowMeter, StreamedRows } from './streamed-rows.ts';
 import { TopRows } from './top-rows.ts';
+
+/** Memory per selected row. */
+const ROW_BYTES = 32;
+
+/**
+ * The largest limit served by a partial sort. Each insertion shifts the retained rows, which takes
+ * 0.1 us.
+ */
+const TOP_ROWS_MAX = 1000;
+
+/** etcd: server/etcdserver/api/v3rpc/grpc.go maxSendBytes. Loading stops at this size too. */
+const RESPONSE_BYTES_MAX = 0x7fff_ffff;
 
 export class RangeJob {
   /** The oldest revision that it reads. */

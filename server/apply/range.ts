@@ -12,8 +12,17 @@ import { encodeKeyRow, keyRowSize } from '../mvcc/key-rows.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectOptions } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { CHUNK_BYTES_MAX, READ_SLICE_VALUES, SPARE_COLUMNS_MAX, SPARE_ROWS_MAX } from './limits.ts';
+import { READ_SLICE_VALUES } from './limits.ts';
 import type { LoadedRange } from './result.ts';
+
+/** Maximum size of a chunk of a streamed range, regardless of the estimate. */
+export const CHUNK_BYTES_MAX: number = 4 * 1024 * 1024;
+
+/** Column sets pooled for reuse. Each pending list holds one. */
+const SPARE_COLUMNS_MAX = 32;
+
+/** Larger columns are discarded, so that one huge range does not retain its memory. */
+const SPARE_ROWS_MAX = 4096;
 
 /** The index query for a range, before filtering. */
 export function selectOptions(request: RangeRequest, withTotal: boolean): SelectOptions {

@@ -3,7 +3,9 @@
 // in full.
 
 import { compareBytes } from '../../lib/base/bytes.ts';
-import { SORT_RUN_ROWS } from './limits.ts';
+
+/** Length of the initial insertion-sorted runs. It saves four merge passes. */
+const SORT_RUN_ROWS = 16;
 
 /** Bytes of a value that fit into a number exactly. */
 const PREFIX_BYTES = 6;

@@ -5,8 +5,17 @@ import { at } from '../../lib/base/assert.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';
 import type { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { READ_SLICE_VALUES, SORT_SLICE_BYTES, SORT_SLICE_ROWS, SORTED_LOADS } from './limits.ts';
+import { READ_SLICE_VALUES, SORT_SLICE_ROWS } from './limits.ts';
 import { prefixNumber } from './row-sort.ts';
+
+/** Bytes that a step of a sort by value may compare, at 0.2 ms a megabyte. */
+const SORT_SLICE_BYTES = 4 * 1024 * 1024;
+
+/**
+ * A sort by value keeps this many times the values that other requests may load at once. It reads
+ * the rest again for each comparison that their first bytes do not decide.
+ */
+const SORTED_LOADS = 4;
 
 const reader = new KeyValueReader();
 

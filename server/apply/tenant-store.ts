@@ -18,8 +18,13 @@ import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { AuthCommand } from './command.ts';
 import { LeaseOwners } from './lease-owners.ts';
-import { QUOTA_PREFIX_BYTES_MAX, QUOTAS_MAX } from './limits.ts';
 import { PrefixQuotas } from './prefix-quotas.ts';
+
+/** Quotas of a cluster. Setting one visits them all, and one response lists them. */
+const QUOTAS_MAX = 10_000;
+
+/** A prefix appears in errors and in labels of metrics. */
+const QUOTA_PREFIX_BYTES_MAX = 256;
 
 export type AccountKind = 'user' | 'role';
 

@@ -6,9 +6,11 @@ import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { UNLOADED_VALUE_BYTES_MIN } from './limits.ts';
 import type { OpResult, Rows } from './result.ts';
 import { type RowBatches, StreamedRows } from './streamed-rows.ts';
+
+/** A reference to a smaller value would save less memory than reading it again costs. */
+const UNLOADED_VALUE_BYTES_MIN = 1024;
 
 interface RecordPlace {
   readonly main: number;

@@ -14,7 +14,7 @@ import type { BaseSource } from './base-writer.ts';
 import { isFailure, joined, putBytes } from './bucket-bytes.ts';
 import { isMarked } from './entry-mark.ts';
 import { claimFolder, FolderError, isEncrypted, plaintextError } from './folder-claim.ts';
-import { CLOCK_STEP_MS_MAX, LAG_WARNING_MS, ROUND_REMOVALS_MAX, STOP_MS_MAX } from './limits.ts';
+import { CLOCK_STEP_MS_MAX } from './limits.ts';
 import {
   encryptedSegmentName,
   headName,
@@ -29,6 +29,15 @@ import type { RecentLog } from './recent-log.ts';
 import { type Digest, type EntryMark, encodeHead } from './records.ts';
 import { readSegment } from './segment.ts';
 import { Surveyor } from './surveyor.ts';
+
+/** Old heads that a round deletes; after a time without permission to delete there are many. */
+const ROUND_REMOVALS_MAX = 4;
+
+/** The lag that triggers a warning: three default intervals. */
+const LAG_WARNING_MS = 15_000;
+
+/** A member that stops gives the last entries this long to reach the archive. */
+const STOP_MS_MAX = 3_000;
 
 /** The archiver's interface to its member. */
 export interface ArchivedMember {

@@ -5,18 +5,35 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { type BaseSource, writeBase } from './base-writer.ts';
-import {
-  BASE_AGE_MS_MAX,
-  BASE_LOG_BYTES_MIN,
-  BASE_RETRY_MS,
-  DAMAGED_FILES_MAX,
-  VERIFY_FIRST_RETRY_MS,
-  VERIFY_INTERVAL_MS,
-  VERIFY_RETRY_MS,
-} from './limits.ts';
 import type { ArchiveMetrics } from './metrics.ts';
 import { snapshotName, type Writer } from './names.ts';
 import type { Verdict } from './verify-base.ts';
+
+/**
+ * A base is due when the log since the last one reaches the database size, and at least this size.
+ * Less log replays in seconds and does not justify a snapshot.
+ */
+const BASE_LOG_BYTES_MIN = 64 * 1024 * 1024;
+
+/** Maximum age of the newest base while there are writes. Retention frees space by whole bases. */
+export const BASE_AGE_MS_MAX: number = 24 * 60 * 60 * 1000;
+
+/** Pause after a base that failed: each attempt costs a snapshot of the database. */
+export const BASE_RETRY_MS = 60_000;
+
+/** Pause after a verification without a verdict: each attempt fetches the whole base. */
+export const VERIFY_RETRY_MS: number = 5 * 60 * 1000;
+/** The pause after the first such verification in a row, whose cause is often a short outage. */
+export const VERIFY_FIRST_RETRY_MS = 30_000;
+
+/**
+ * The newest base and the log after it are verified again after this time: four times between two
+ * bases of a quiet cluster, each at the price of one restore.
+ */
+export const VERIFY_INTERVAL_MS: number = 6 * 60 * 60 * 1000;
+
+/** Names of damaged files that a head keeps: it is written every few seconds. */
+const DAMAGED_FILES_MAX = 32;
 
 /** Restores a base and the following log into a temporary store. */
 export interface BaseVerifier {

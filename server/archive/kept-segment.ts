@@ -5,11 +5,13 @@ import { assert, at } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Entry } from '../raft/types.ts';
 import { WalError } from '../storage/wal/wal-error.ts';
-import { EVICTED_SEGMENT_BYTES } from './limits.ts';
 import type { LogPosition } from './names.ts';
 import type { Digest, EntryMark } from './records.ts';
 import { redact } from './redact.ts';
 import { type LeaseSettings, type Segment, SegmentWriter } from './segment.ts';
+
+/** The memory that an evicted segment still takes, not counting its commit times. */
+const EVICTED_SEGMENT_BYTES = 600;
 
 /** The marks of a command without and with encryption, or zeros if it is unknown. */
 export type Crcs = readonly [ofData: number, ofRequest: number];

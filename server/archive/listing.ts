@@ -10,7 +10,6 @@ import { concatBytes } from '../../lib/base/bytes.ts';
 import type { Lister, StoredFile } from '../../lib/bucket/bucket.ts';
 import { detached, packNames, unpackNames } from '../../lib/bucket/packed-names.ts';
 import { sortedByName } from '../../lib/bucket/sorted-names.ts';
-import { SPAN_FILES_MAX, SPAN_PIECE_FILES } from './limits.ts';
 import {
   type ChainListing,
   ChainSorter,
@@ -20,6 +19,12 @@ import {
   type SegmentSpan,
   segmentOf,
 } from './names.ts';
+
+/** Segments that are folded together. Packing or unpacking them takes about a millisecond. */
+const SPAN_FILES_MAX = 512;
+
+/** Names are packed this many at a time. More would live long enough to reach the old heap. */
+const SPAN_PIECE_FILES = 64;
 
 /**
  * The chains among the files below `prefix`. `onName` sees the name of every file as it arrives, in

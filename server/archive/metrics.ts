@@ -1,9 +1,11 @@
 // The archive's metrics. They have no equivalent in etcd.
 
 import type { Counter, Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
-import { RANGES_MAX } from './limits.ts';
 import type { NeededKey } from './needed-keys.ts';
 import type { TimeRange } from './time-ranges.ts';
+
+/** Time ranges that the metrics show, the newest ones: each is two series. */
+const RANGES_MAX = 16;
 
 export interface ArchiveMetrics {
   /** 0 on members that do not write the archive. */

@@ -2,9 +2,11 @@
 // set of recipients. A file is needed until the next base of its chain.
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { isFailure } from './bucket-bytes.ts';
-import { KEY_SET_FILES_MAX } from './limits.ts';
 import { keySetFor, keySetOf, snapshotName } from './names.ts';
 import type { Stretch } from './time-ranges.ts';
+
+/** Files whose headers are tried for the names of their recipients; the first may have expired. */
+const KEY_SET_FILES_MAX = 4;
 
 export interface NeededKey {
   /** The identity of any one of them is enough. Empty for files that are not encrypted. */

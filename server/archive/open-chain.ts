@@ -8,7 +8,6 @@ import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { formatId } from '../cluster/member.ts';
 import { SegmentError } from './archive-error.ts';
 import type { ChainBases } from './base-keeper.ts';
-import { CHAIN_ENDS_MAX, UNDATED_RANGES_MAX } from './limits.ts';
 import { filesOf, readChains } from './listing.ts';
 import { fetchSegment } from './log-reader.ts';
 import {
@@ -33,6 +32,12 @@ import {
   type TimeRange,
 } from './records.ts';
 import { redact } from './redact.ts';
+
+/** Crashes whose lost times a head remembers, 50 bytes each: ten a day for a week. */
+const UNDATED_RANGES_MAX = 70;
+
+/** Ended chains that a head remembers, 70 bytes each. Each is an outage or a restore. */
+const CHAIN_ENDS_MAX = 32;
 
 /** The chain that this member writes during one term. */
 export interface OpenChain extends ChainBases, Pick<Head, 'format' | 'keySet' | 'ends'> {

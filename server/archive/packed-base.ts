@@ -9,7 +9,9 @@ import { noteBuffers } from '../../lib/process/garbage.ts';
 import { gzipped } from '../../lib/process/gzip.ts';
 import type { SnapshotBytes } from '../storage/snapshot-export.ts';
 import type { BaseSource } from './base-writer.ts';
-import { PACKED_POLL_BYTES } from './limits.ts';
+
+/** A compressed base looks at the free disk space after writing this much. */
+const PACKED_POLL_BYTES = 8 * 1024 * 1024;
 
 export type PackedBase = Pick<BaseSource, 'path' | 'sizeBytes' | 'close'>;
 

@@ -12,16 +12,35 @@ import { collectNow } from '../../lib/process/garbage.ts';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import type { BaseVerifier } from './base-keeper.ts';
-import {
-  ROOM_POLL_MS,
-  VERIFY_MEMORY_BYTES_MIN,
-  VERIFY_MEMORY_POLL_MS,
-  VERIFY_MS_MAX,
-  VERIFY_ROOM_FACTOR,
-  VERIFY_SPARE_BYTES,
-  VERIFY_SPARE_FRACTION,
-} from './limits.ts';
 import type { Verdict, VerifyOrder } from './verify-base.ts';
+
+/** A verification that takes longer hangs, and holds up the next base: 8 GiB take minutes. */
+const VERIFY_MS_MAX = 60 * 60 * 1000;
+
+/**
+ * Disk space for a verification, as a multiple of the database: the download and the restored
+ * store.
+ */
+const VERIFY_ROOM_FACTOR = 2;
+
+/**
+ * The memory of a verification beside its key index, which is as large as the member's: Node, the
+ * bucket's library, the store's buffers and three copies of a segment.
+ */
+const VERIFY_MEMORY_BYTES_MIN = 96 * 1024 * 1024;
+
+/**
+ * A verification is aborted when free memory falls below the amount that both processes could
+ * allocate between checks.
+ */
+const VERIFY_SPARE_BYTES = 64 * 1024 * 1024;
+const VERIFY_MEMORY_POLL_MS = 20;
+
+/** A small member's buffers cannot grow that fast, so it keeps at most this part of its limit. */
+const VERIFY_SPARE_FRACTION = 1 / 8;
+
+/** Interval between free-space checks during a verification, which writes 20 MB meanwhile. */
+const ROOM_POLL_MS = 100;
 
 /** The sources may be run as they are, or compiled. */
 const PROGRAM = new URL(`./verify-base${extname(import.meta.url)}`, import.meta.url);

@@ -4,11 +4,13 @@ import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, readBytes } from './bucket-bytes.ts';
 import { isCommand, isMarked } from './entry-mark.ts';
-import { OLD_HEADS_MAX } from './limits.ts';
 import { filesOf, holds, unsortedFiles } from './listing.ts';
 import { fetchSegment, lastTimeMs } from './log-reader.ts';
 import { type ChainListing, clusterOfHead, headsPath, type SegmentName } from './names.ts';
 import { decodeHead, type Head, hasEpoch } from './records.ts';
+
+/** Heads of format 2 that are compared: each leader that returned unnoticed may have left one. */
+const OLD_HEADS_MAX = 64;
 
 export interface Heads {
   /** The names of the newest, ascending. */

@@ -14,16 +14,26 @@ import {
   type StoredLog,
   undamaged,
 } from './kept-segment.ts';
-import {
-  CLOCK_STEP_MS_MAX,
-  PRECEDING_ENTRIES,
-  RECENT_BYTES_MAX,
-  SEGMENT_BYTES_MAX,
-} from './limits.ts';
+import { CLOCK_STEP_MS_MAX } from './limits.ts';
 import type { LogPosition } from './names.ts';
 import type { Digest, EntryMark } from './records.ts';
 import { redact } from './redact.ts';
 import { type LeaseSettings, readSegment, SegmentWriter } from './segment.ts';
+
+/**
+ * A segment is finished early at this size. Readers hold a whole segment in memory, and a lagging
+ * member catches up one segment at a time.
+ */
+const SEGMENT_BYTES_MAX = 8 * 1024 * 1024;
+
+/**
+ * Buffer for committed entries awaiting archival: 40 s at 5,000 puts of 300 bytes a second, or ten
+ * minutes of a busy Kubernetes. Evicted entries are read from the Raft log again.
+ */
+const RECENT_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Entries that are read before the archive's last one, to find the command that identifies it. */
+const PRECEDING_ENTRIES = 1000;
 
 export interface RecentLogLimits {
   readonly segmentBytesMax: number;

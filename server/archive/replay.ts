@@ -18,9 +18,20 @@ import { EntryApplier, readPosition } from '../node/entry-applier.ts';
 import { Proposals } from '../node/propose/proposals.ts';
 import type { Entry } from '../raft/types.ts';
 import { ArchiveError } from './archive-error.ts';
-import { REPLAY_CACHE_BYTES, REPLAY_STEP_ENTRIES, REPLAY_STEP_RECORDS } from './limits.ts';
 import type { Base, Digest } from './records.ts';
 import type { LeaseSettings } from './segment.ts';
+
+/** Entries that a replay applies per batch. */
+const REPLAY_STEP_ENTRIES = 1_000;
+
+/**
+ * Records that a replay compacts or hashes in one step: nothing else waits for the event loop, so
+ * only memory counts.
+ */
+const REPLAY_STEP_RECORDS = 10_000;
+
+/** The value cache of a replay, for comparisons of values that were just written. */
+const REPLAY_CACHE_BYTES = 4 * 1024 * 1024;
 
 /** A replay issues no tokens. */
 const NO_LOGINS: TokenKeeper = {

@@ -6,7 +6,7 @@ import { detached } from '../../lib/bucket/packed-names.ts';
 import { formatId } from '../cluster/member.ts';
 import type { BaseKeeperDeps } from './base-keeper.ts';
 import { isFailure } from './bucket-bytes.ts';
-import { RETENTION_CHECK_MS, SURVEY_FILES_MAX } from './limits.ts';
+import { SURVEY_FILES_MAX } from './limits.ts';
 import { readChains, withoutSegments } from './listing.ts';
 import {
   type ChainListing,
@@ -23,6 +23,9 @@ import { readBases } from './read-archive.ts';
 import { headNames, readHead } from './read-head.ts';
 import type { Head } from './records.ts';
 import { findStretches, type Stretch, type TimeRange, timeRanges } from './time-ranges.ts';
+
+/** How often the archive is listed for gaps and expired files: retention is counted in days. */
+export const RETENTION_CHECK_MS: number = 10 * 60 * 1000;
 
 export interface SurveyorOptions {
   /** 0 keeps everything. */

@@ -8,8 +8,11 @@ import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import { openBucket } from '../../lib/bucket/open-bucket.ts';
 import { keepToBudget } from '../../lib/process/memory-tuning.ts';
 import { withStoreAddon } from '../storage/store-addon.ts';
-import { VERIFY_FLUSH_BYTES, VERIFY_GARBAGE_BYTES } from './limits.ts';
 import { noVerdict, type Verdict, verifyFromBase } from './verify-archive.ts';
+
+/** Its write buffer and its unused buffers, each half of what the smallest member has. */
+const VERIFY_FLUSH_BYTES = 4 * 1024 * 1024;
+const VERIFY_GARBAGE_BYTES = 8 * 1024 * 1024;
 
 export type { Verdict };
 

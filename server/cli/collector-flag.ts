@@ -17,12 +17,18 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { MemoryBudget } from '../../lib/base/memory-budget.ts';
 import { setInterval } from '../../lib/process/real-timers.ts';
-import {
-  HEAP_LIMIT_BYTES_MIN,
-  HEAP_POLL_MS,
-  SMALL_HEAP_BYTES_MAX,
-  SMALL_HEAP_GROWTH_PERCENT,
-} from './limits.ts';
+
+/** A heap up to this size is small. A 20 MB heap grows to it, including the young generation. */
+const SMALL_HEAP_BYTES_MAX = 128 << 20;
+
+/** Lets a 20 MB heap allocate the 64 MB of buffers after which V8 collects anyway. */
+const SMALL_HEAP_GROWTH_PERCENT = 400;
+
+/** V8's limit is half the container's. A container below 512 MiB has no memory to spare. */
+const HEAP_LIMIT_BYTES_MIN = 256 << 20;
+
+/** Interval between heap checks. A burst of watchers adds about 70 MB a second. */
+const HEAP_POLL_MS = 500;
 
 export function setCollectorFlag(budget: MemoryBudget): void {
   setFlagsFromString('--no-parallel-scavenge');

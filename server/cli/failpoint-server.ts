@@ -8,7 +8,9 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { StartError } from '../host/start-error.ts';
-import { FAILPOINT_TERMS_BYTES_MAX } from './limits.ts';
+
+/** Terms of a failpoint are a line. */
+const FAILPOINT_TERMS_BYTES_MAX = 4096;
 
 /** The failpoint that a single etcd 3.5 member reaches. */
 const RAFT_BEFORE_SAVE_35 = 'raftBeforeSaveWaitWalSync';

@@ -4,7 +4,12 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { lowerPriority } from '../../lib/process/priority.ts';
-import { HELPER_PRIORITY } from './limits.ts';
+
+/**
+ * Added to the nice value of helper threads. Beside a busy event loop they still get a quarter of a
+ * processor. A flush needs a tenth to keep up, and would stall writes with less.
+ */
+const HELPER_PRIORITY = 5;
 
 /** V8's and RocksDB's threads. Those of libuv sync the log, and keep their priority. */
 const HELPER_NAME = /V8Worker|^DelayedTask|^rocksdb:/;

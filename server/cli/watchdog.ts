@@ -6,7 +6,10 @@ import { Worker } from 'node:worker_threads';
 import type { Logger } from '../../lib/base/logger.ts';
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import type { ServerConfig } from '../config/config.ts';
-import { BLOCKED_MS_MIN, WATCHDOG_BEAT_MS } from './limits.ts';
+import { WATCHDOG_BEAT_MS } from './limits.ts';
+
+/** A shorter block of the event loop may be a garbage collection on a busy machine. */
+const BLOCKED_MS_MIN = 2000;
 
 export interface WatchdogOrder {
   /** Incremented by the event loop. */

@@ -2,7 +2,12 @@
 // stops all writes. Repeated divergence suggests faulty memory or a faulty disk, and needs an
 // administrator.
 
-import { RECOVERIES_MAX, RECOVERY_SPAN_MS } from './limits.ts';
+/**
+ * Automatic recoveries per day for a member whose data differs from the quorum's. One corruption
+ * may be an accident, and a retry covers a snapshot lost in transit.
+ */
+export const RECOVERIES_MAX = 3;
+export const RECOVERY_SPAN_MS: number = 24 * 60 * 60 * 1000;
 
 export class MemberRecovery {
   /** The start times of each member's recoveries. */

@@ -16,7 +16,6 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { ConfChangeType } from '../../lib/proto/gen/raft.ts';
 import type { ConfChange, ConfState } from '../raft/types.ts';
 import { confStateJson } from './conf-state.ts';
-import { MAX_LEARNERS_DEFAULT } from './limits.ts';
 import {
   type ConfChangeContext,
   compareMembers,
@@ -32,6 +31,12 @@ import type { MembershipMetrics } from './membership-metrics.ts';
 import type { MembershipProblem } from './membership-problem.ts';
 import { markStorage } from './storage-version.ts';
 import type { V2View } from './v2-store.ts';
+
+/**
+ * Default of --max-learners. A learner costs the leader as much as a voter and adds no safety.
+ * etcd: membership.
+ */
+const MAX_LEARNERS_DEFAULT = 1;
 
 /** The result of applying a conf change. */
 export type ConfChangeOutcome =

@@ -5,7 +5,10 @@ import { BUCKET_ADDRESSES, readBucketOptions, storeOf } from '../../lib/base/buc
 import type { ArchiveConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';
-import { ARCHIVE_INTERVAL_MS_MAX, ARCHIVE_INTERVAL_MS_MIN } from './limits.ts';
+
+/** Shorter intervals create too many tiny files. Longer ones lose more than a backup would. */
+const ARCHIVE_INTERVAL_MS_MIN = 100;
+const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
 
 /** Undefined without --archive-url. Throws ConfigError. */
 export function readArchive(values: FlagValues): ArchiveConfig | undefined {

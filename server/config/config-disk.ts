@@ -4,7 +4,9 @@ import { STORE_COMPRESSIONS, type StoreCompression } from '../../lib/base/backen
 import { formatDurationNs } from '../../lib/base/duration.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';
-import { DISK_DURATION_MS_MIN } from './limits.ts';
+
+/** A shorter --disk-stall-timeout or --scrub-interval is most likely a mistake in the unit. */
+const DISK_DURATION_MS_MIN = 1000;
 
 const REPAIR_MODES = ['quorum', 'any-peer', 'off'] as const;
 

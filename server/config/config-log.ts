@@ -6,7 +6,9 @@ import type { LogConfig, LogLevel, LogRotation } from '../../lib/base/logger.ts'
 import type { AuditConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';
-import { LOG_FILE_MEGABYTES_DEFAULT } from './limits.ts';
+
+/** Size at which a log file is rotated. etcd: lumberjack's default. */
+const LOG_FILE_MEGABYTES_DEFAULT = 100;
 
 const LOG_LEVELS: Readonly<Record<string, LogLevel>> = {
   '': 'info',

@@ -7,8 +7,16 @@ import type { ServerConfig } from './config.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import type { Flag } from './flag-values.ts';
 import { flagNameOf, type GivenSettings } from './given-settings.ts';
-import { ARCHIVE_RETENTION_MS_LOW, SIZE_BYTES_LOW, UNITLESS_NS_LOW } from './limits.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
+
+/** A number in a file that gives a duration below 1 ms was probably meant in another unit. */
+const UNITLESS_NS_LOW = 1e6;
+
+/** A size below one page was probably meant in megabytes or gigabytes. */
+const SIZE_BYTES_LOW = 4096;
+
+/** A shorter retention leaves no time to notice a loss, and may be "m" written for months. */
+const ARCHIVE_RETENTION_MS_LOW = 3_600_000;
 
 /** Settings without which something is less protected: TLS, access, the audit log, the archive. */
 const PROTECTION =

@@ -35,27 +35,8 @@ export const COMPACTION_SLEEP_INTERVAL_MS_DEFAULT = 10;
 export const WATCH_PROGRESS_NOTIFY_INTERVAL_MS_DEFAULT = 600_000;
 export const WARNING_UNARY_REQUEST_DURATION_MS_DEFAULT = 300;
 
-/** Shorter intervals create too many tiny files. Longer ones lose more than a backup would. */
-export const ARCHIVE_INTERVAL_MS_MIN = 100;
-export const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
-
 /** A configuration file is a page or two; a larger one is the wrong file. */
 export const CONFIG_FILE_BYTES_MAX: number = 1024 ** 2;
 
 /** Maximum entries in a store batch. Matches COMMIT_ENTRIES_MAX in server/node. */
 export const BACKEND_BATCH_LIMIT_MAX = 64;
-
-/** Size at which a log file is rotated. etcd: lumberjack's default. */
-export const LOG_FILE_MEGABYTES_DEFAULT = 100;
-
-/** A shorter --disk-stall-timeout or --scrub-interval is most likely a mistake in the unit. */
-export const DISK_DURATION_MS_MIN = 1000;
-
-/** A number in a file that gives a duration below 1 ms was probably meant in another unit. */
-export const UNITLESS_NS_LOW = 1e6;
-
-/** A size below one page was probably meant in megabytes or gigabytes. */
-export const SIZE_BYTES_LOW = 4096;
-
-/** A shorter retention leaves no time to notice a loss, and may be "m" written for months. */
-export const ARCHIVE_RETENTION_MS_LOW = 3_600_000;

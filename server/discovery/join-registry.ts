@@ -11,13 +11,18 @@ import { sleep } from '../../lib/process/real-timers.ts';
 import type { KeyValue } from '../../lib/proto/gen/kv.ts';
 import type { DiscoveryConfig } from '../config/config.ts';
 import { DiscoveryError } from './discovery-error.ts';
-import { PING_MS_MIN, RETRY_POWER_MAX } from './limits.ts';
 import {
   parseClusterSize,
   RegisteredMembers,
   type RegistryKeys,
   registryKeys,
 } from './registry.ts';
+
+/** The retry delay is 2^count seconds, up to this exponent. etcd: v3discovery. */
+const RETRY_POWER_MAX = 8;
+
+/** Servers cut off clients that ping more often. etcd: grpc-go raises shorter times to this one. */
+const PING_MS_MIN = 10_000;
 
 /**
  * Registers `own` ("name=url,name=url") and resolves to the whole cluster in the same form. Throws

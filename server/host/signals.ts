@@ -4,7 +4,12 @@
 // pkg/osutil/interrupt_unix.go.
 import type { Logger } from '../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
-import { SIGNALS_TOGETHER_MS } from './limits.ts';
+
+/**
+ * Signals within this interval count as one: the terminal, npm and a script may each send one for a
+ * single Ctrl-C.
+ */
+const SIGNALS_TOGETHER_MS = 1000;
 
 /**
  * Calls `stop` on the first SIGTERM or SIGINT, and ends the process by that signal when it is done.

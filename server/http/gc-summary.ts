@@ -1,6 +1,8 @@
 // Tracks garbage collections: their count, their durations and the time of the last one.
 import { PerformanceObserver } from 'node:perf_hooks';
-import { PAUSES_MAX } from './limits.ts';
+
+/** Number of recent GC pauses used for quantiles. Go also keeps 256. */
+const PAUSES_MAX = 256;
 
 const QUANTILES: readonly number[] = [0, 0.25, 0.5, 0.75, 1];
 

@@ -3,9 +3,13 @@
 
 import { constants, gzip } from 'node:zlib';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
-import { GZIP_WAIT_MS_MAX } from './limits.ts';
 import type { Respond } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
+
+/**
+ * A hung disk can occupy the whole thread pool. The metrics that report it then go uncompressed.
+ */
+const GZIP_WAIT_MS_MAX = 500;
 
 /** Sends the response, compressed if the request allows it and the body is not streamed. */
 export function respondCompressed(

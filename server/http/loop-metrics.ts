@@ -3,8 +3,10 @@
 import { performance } from 'node:perf_hooks';
 import { exponentialBounds, type MetricRegistry } from '../../lib/base/metrics.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
-import { LOOP_SAMPLE_MS } from './limits.ts';
 import { runnableSeconds } from './proc-files.ts';
+
+/** The mean time between samples of the event loop's delay: a hundred per scrape, at no cost. */
+const LOOP_SAMPLE_MS = 250;
 
 /** Returns the function that stops the sampling. */
 export function startLoopMetrics(registry: MetricRegistry): () => void {

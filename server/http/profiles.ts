@@ -2,7 +2,6 @@
 // tools, unless the query has format=pprof. Profiles that V8 lacks return 501 with a reason.
 import { Session } from 'node:inspector/promises';
 import { sleep } from '../../lib/process/real-timers.ts';
-import { HEAP_SAMPLE_BYTES, PROFILE_SECONDS_DEFAULT, PROFILE_SECONDS_MAX } from './limits.ts';
 import {
   errorResponse,
   METHOD_NOT_ALLOWED,
@@ -11,6 +10,20 @@ import {
   textResponse,
 } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
+
+/**
+ * Longest CPU or allocation profile: profiling slows the process, so a forgotten request must end.
+ */
+const PROFILE_SECONDS_MAX = 300;
+
+/** Default profile duration, the same as for Go's CPU profile. */
+const PROFILE_SECONDS_DEFAULT = 30;
+
+/**
+ * Average bytes between two samples of an allocation profile. The inspector's default, cheap enough
+ * to leave on.
+ */
+const HEAP_SAMPLE_BYTES = 32_768;
 
 const INDEX = `/debug/pprof/
 

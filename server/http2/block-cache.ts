@@ -3,8 +3,18 @@
 // byte comparison replaces decoding and validation.
 
 import { copyRange } from './frames.ts';
-import { BLOCK_CACHE_BLOCK_BYTES_MAX, BLOCK_CACHE_SLOTS } from './limits.ts';
 import type { CheckedRequest } from './request-head.ts';
+
+/**
+ * Identical header blocks remembered per connection: more than the RPCs of etcd's API, a power of
+ * two.
+ */
+const BLOCK_CACHE_SLOTS = 64;
+
+/**
+ * Longest header block remembered: blocks of indexed fields take 10 to 20 bytes, a token some more.
+ */
+const BLOCK_CACHE_BLOCK_BYTES_MAX = 256;
 
 interface CachedBlock {
   readonly bytes: Uint8Array;

@@ -9,9 +9,11 @@ import {
   writeFrameHeader,
   writeUint32,
 } from './frames.ts';
-import { DEBUG_TEXT_CHARACTERS_MAX } from './limits.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { SETTING_BYTES, writeSetting } from './settings.ts';
+
+/** Longest text sent with GOAWAY. */
+const DEBUG_TEXT_CHARACTERS_MAX = 256;
 
 export class FrameWriter {
   readonly output: OutputBuffer = new OutputBuffer();

@@ -1,6 +1,10 @@
 // Reassembles a header block that spans HEADERS and CONTINUATION frames.
 
-import { CONTINUATION_COUNT_MAX } from './limits.ts';
+/**
+ * CONTINUATION frames of one header block: a full list in frames of 1 KiB. More is an attack on the
+ * CPU.
+ */
+const CONTINUATION_COUNT_MAX = 64;
 
 export class HeaderBlock {
   /**

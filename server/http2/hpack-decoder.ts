@@ -5,7 +5,12 @@ import { FieldEntry } from './hpack-field.ts';
 import { STATIC_COUNT, STATIC_ENTRIES } from './hpack-static-table.ts';
 import { DynamicTable } from './hpack-table.ts';
 import { decodeHuffman } from './huffman.ts';
-import { HPACK_INTEGER_MAX } from './limits.ts';
+
+/**
+ * Integers of header fields above this are refused: nothing legal comes near it, and 32-bit
+ * arithmetic stays exact.
+ */
+const HPACK_INTEGER_MAX = 1 << 24;
 
 export class HpackDecoder {
   /** Fields of the last block, reused by the next. */

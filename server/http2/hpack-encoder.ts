@@ -10,8 +10,14 @@ import { FieldEntry } from './hpack-field.ts';
 import { STATIC_COUNT, STATIC_INDEX_BY_FIELD, STATIC_INDEX_BY_NAME } from './hpack-static-table.ts';
 import { DynamicTable } from './hpack-table.ts';
 import { huffmanBytes, writeHuffman } from './huffman.ts';
-import { HEADER_TABLE_BYTES, INTERNED_LISTS_MAX } from './limits.ts';
+import { HEADER_TABLE_BYTES } from './limits.ts';
 import type { HeaderField } from './types.ts';
+
+/**
+ * Response field lists whose encoding is remembered per connection: headers, trailers and one per
+ * status.
+ */
+const INTERNED_LISTS_MAX = 16;
 
 /**
  * Fields with secret values, which neither we nor intermediaries may index (RFC 7541 section

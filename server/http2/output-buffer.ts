@@ -6,7 +6,15 @@
 //   slab:  [ handed out | pending | free ]      pieces: older pending parts, taken first
 //          0            start     at     length
 
-import { FULL_SLABS_MAX, SLAB_BYTES_MAX, SLAB_BYTES_MIN } from './limits.ts';
+/**
+ * Output slabs double from the first to the second size: small for idle connections, a whole turn's
+ * output for busy ones.
+ */
+const SLAB_BYTES_MIN = 2048;
+const SLAB_BYTES_MAX = 131_072;
+
+/** Full slabs that are kept for reuse: those of OUTPUT_HIGH_BYTES, and one in the socket. */
+const FULL_SLABS_MAX = 4;
 
 export class OutputBuffer {
   /** Where to write after `reserve`; the writer advances `at`. */

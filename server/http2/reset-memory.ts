@@ -1,7 +1,8 @@
 // Remembers a bounded number of streams that this side recently reset. Frames that the peer sent
 // before seeing the reset are legal and must be ignored.
 
-import { RESET_MEMORY_COUNT } from './limits.ts';
+/** Streams we reset lately whose late frames are ignored instead of answered. */
+const RESET_MEMORY_COUNT = 256;
 
 export class ResetMemory {
   readonly #ids: Uint32Array = new Uint32Array(RESET_MEMORY_COUNT);

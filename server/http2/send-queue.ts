@@ -3,10 +3,15 @@
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Hold, Holder } from '../../lib/base/memory-pool.ts';
 import { copyBytes } from './frames.ts';
-import { ZERO_COPY_BYTES_MIN } from './limits.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import type { Stream } from './stream.ts';
 import type { HeaderField } from './types.ts';
+
+/**
+ * Payload pieces from this size on are handed out as they are; below, copying is cheaper than two
+ * more writes. It is a whole frame of Go's client, and more than most Pods.
+ */
+const ZERO_COPY_BYTES_MIN = 16_384;
 
 /** The queue's interface to its connection. */
 export interface QueueHost {

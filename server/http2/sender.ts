@@ -14,21 +14,38 @@ import {
   WINDOW_BYTES_MAX,
 } from './frames.ts';
 import { HpackEncoder } from './hpack-encoder.ts';
-import {
-  BORROWED_BODY_BYTES_MAX,
-  OUTPUT_BYTES_MAX,
-  OUTPUT_HIGH_BYTES,
-  PUMPED_FRAMES_MAX,
-  QUEUED_BODY_BYTES_MIN,
-  SENT_PAYLOAD_BYTES_MAX,
-  SERVING_FRAME_BYTES_MIN,
-  STREAM_QUEUE_HIGH_BYTES,
-  STREAM_QUEUE_LOW_BYTES,
-} from './limits.ts';
+import { BORROWED_BODY_BYTES_MAX, OUTPUT_HIGH_BYTES } from './limits.ts';
 import { type QueueHost, SendQueue } from './send-queue.ts';
 import { Body, type Stream, type StreamSender } from './stream.ts';
 import type { ConnectionOptions, HeaderField } from './types.ts';
 import { stopWaiting, WaitingList } from './waiting-list.ts';
+
+/** Largest DATA payload sent even to a peer that allows more, so that streams take turns often. */
+const SENT_PAYLOAD_BYTES_MAX = 65_536;
+
+/**
+ * `sendData` returns false above this: a few round trips of data, without buffering a whole
+ * snapshot.
+ */
+export const STREAM_QUEUE_HIGH_BYTES = 262_144;
+
+/** `onDrain` fires at or below this, early enough to keep the stream busy. */
+const STREAM_QUEUE_LOW_BYTES = 65_536;
+
+/** Frames per pump. With tiny windows, many streams cause much work for little output. */
+const PUMPED_FRAMES_MAX = 1000;
+
+/** Unsent output at which the connection is closed, for peers that send requests but never read. */
+export const OUTPUT_BYTES_MAX: number = 16 << 20;
+
+/** A body of this size always passes through its stream's queue, where its memory is counted. */
+const QUEUED_BODY_BYTES_MIN = 8192;
+
+/**
+ * DATA frames that a window cuts below this size earn no budget. Otherwise granting a byte at a
+ * time would pay for itself.
+ */
+const SERVING_FRAME_BYTES_MIN = 1024;
 
 export interface SenderOwner {
   /** The stream's END_STREAM has been framed. */

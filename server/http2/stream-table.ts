@@ -11,13 +11,6 @@ import {
   WINDOW_BYTES_MAX,
 } from './frames.ts';
 import { HeaderBlock } from './header-block.ts';
-import {
-  COSTLY_CONTROL_PRICE,
-  LATE_FRAMES_PER_STREAM,
-  NARROW_WINDOW_BYTES,
-  STREAMS_TOUCHED_PER_CONTROL,
-  UNFINISHED_BYTES_MAX,
-} from './limits.ts';
 import { RequestDecoder } from './request-decoder.ts';
 import type { CheckedRequest } from './request-head.ts';
 import { ResetMemory } from './reset-memory.ts';
@@ -25,6 +18,26 @@ import type { Sender } from './sender.ts';
 import { SettingId } from './settings.ts';
 import { Stream, type StreamKeeper } from './stream.ts';
 import { type ConnectionEvents, ErrorCode } from './types.ts';
+
+/** Price of a SETTINGS frame or an empty DATA frame against the plain control frame's 1. */
+const COSTLY_CONTROL_PRICE = 10;
+
+/**
+ * Streams that a control frame may touch per unit of cost. A client whose streams are all blocked
+ * can change its window a few times, but not a hundred.
+ */
+const STREAMS_TOUCHED_PER_CONTROL = 4;
+
+/** Frames that a client may have sent before it sees the end of a stream: a message and a reset. */
+const LATE_FRAMES_PER_STREAM = 2;
+
+/**
+ * The most bytes that a connection's unhandled messages may send without a window update. Beyond
+ * it, new streams get the narrow window until all are handled. That window fits a small request,
+ * and limits a connection with the maximum number of streams to 20 MB.
+ */
+const UNFINISHED_BYTES_MAX = 4 << 20;
+const NARROW_WINDOW_BYTES = 2048;
 
 /** The table's interface to its connection. */
 export interface ConnectionCore {

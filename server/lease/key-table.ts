@@ -15,7 +15,13 @@
 import { assert, must } from '../../lib/base/assert.ts';
 import { compareBytes, EMPTY_BYTES, readWord } from '../../lib/base/bytes.ts';
 import type { Lease } from './lease.ts';
-import { KEY_SHARDS, KEYS_PER_SHARD_MAX } from './limits.ts';
+import { KEY_SHARDS } from './limits.ts';
+
+/**
+ * Keys per shard: an item number has 22 bits for the place and 8 for the shard, a billion keys in
+ * total.
+ */
+const KEYS_PER_SHARD_MAX = 1 << 22;
 
 const SHARD_BITS = 31 - Math.clz32(KEY_SHARDS);
 const SHARD_MASK = KEY_SHARDS - 1;

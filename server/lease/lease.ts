@@ -1,7 +1,12 @@
 // The Lease type and the table of leases by ID.
 
 import type { DueItem } from '../../lib/base/due-heap.ts';
-import { LEASE_SHARDS } from './limits.ts';
+
+/**
+ * Shards of the lease table, a power of two. With a million leases each holds about 4000 and grows
+ * in under a millisecond; a single Map would pause for 100 ms.
+ */
+const LEASE_SHARDS = 256;
 
 /** A follower's leases never expire: only the leader counts down. */
 export const FOREVER: number = Number.POSITIVE_INFINITY;

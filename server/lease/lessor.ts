@@ -23,20 +23,38 @@ import {
   NOT_STARTED,
 } from './lease.ts';
 import { decodeLeaseRecord, encodeLeaseRecord, leaseKey } from './lease-record.ts';
-import {
-  CHECKPOINT_INTERVAL_MS,
-  COUNTED_KEYS_MIN,
-  COUNTED_SETS_MAX,
-  EXPIRED_RETRY_MS,
-  KEY_SHARDS,
-  LEASE_BYTES,
-  LEASE_STEP_COUNT,
-  LEASE_TTL_SECONDS_MAX,
-  LEASES_REVOKED_PER_SECOND,
-  WALK_STEP_KEYS,
-} from './limits.ts';
+import { KEY_SHARDS, LEASE_STEP_COUNT, LEASES_REVOKED_PER_SECOND } from './limits.ts';
 import type { LeaseMetrics } from './metrics.ts';
 import { spreadExpiries } from './spread.ts';
+
+/** Longest time to live in seconds. etcd: server/lease/lessor.go MaxLeaseTTL. */
+const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
+
+/**
+ * An expired lease that still exists after this long is reported again, because its revocation was
+ * lost. etcd: defaultExpiredleaseRetryInterval.
+ */
+const EXPIRED_RETRY_MS = 3000;
+
+/**
+ * The checkpoint interval. Only leases with a longer TTL are checkpointed. etcd:
+ * defaultLeaseCheckpointInterval.
+ */
+export const CHECKPOINT_INTERVAL_MS: number = 5 * 60 * 1000;
+
+/** Keys of a lease that are visited in one step: about half a millisecond. */
+export const WALK_STEP_KEYS = 1000;
+
+/** Checking fewer keys costs less than keeping a count of them. */
+const COUNTED_KEYS_MIN = 16;
+
+/**
+ * Sets of permissions that a lease keeps a count for. Each costs a lookup when a key is attached.
+ */
+const COUNTED_SETS_MAX = 32;
+
+/** Memory for a lease without keys, with its record in the store: measured with 200,000. */
+const LEASE_BYTES = 550;
 
 /** The outcome of a renewal. */
 export type RenewResult =

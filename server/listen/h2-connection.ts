@@ -21,14 +21,18 @@ import type { GrpcSession } from '../rpc/grpc/grpc-session.ts';
 import type { CallClient } from '../rpc/grpc/host.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import { H2HttpExchange } from './h2-http-exchange.ts';
-import {
-  KERNEL_UNSENT_BYTES,
-  LINGER_MS,
-  LONE_WRITE_BYTES_MIN,
-  SOCKET_BUFFER_BYTES,
-} from './limits.ts';
+import { KERNEL_UNSENT_BYTES, SOCKET_BUFFER_BYTES } from './limits.ts';
 import type { PumpedConnection } from './socket-pump.ts';
 import type { ServedConnection } from './types.ts';
+
+/**
+ * Delay before destroying a closing connection, whose peer may still send and must not get a TCP
+ * reset. The same as in grpc-go.
+ */
+const LINGER_MS = 1_000;
+
+/** A piece of output this large is written alone, because node:tls copies a vectored write. */
+const LONE_WRITE_BYTES_MIN = 96 * 1024;
 
 /** Near enough to the constant to spread consecutive ids as well. */
 const SECRET_SPREAD: number = SPREAD + 2 * randomInt(1 << 20);

@@ -4,13 +4,22 @@
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import {
-  CROWDED_FILES_FRACTION,
-  IDLE_CONNECTION_BYTES,
-  IDLE_CONNECTIONS_BYTES_MAX,
-  IDLE_FILES_FRACTION,
-  TLS_WRITE_BYTES_MAX,
-} from './limits.ts';
+import { TLS_WRITE_BYTES_MAX } from './limits.ts';
+
+/** The memory of an idle connection, with that of the kernel and OpenSSL, rounded up. */
+const IDLE_CONNECTION_BYTES = 64 * 1024;
+
+/** For the connections that have been idle for HTTP1_IDLE_MS: 256 plain ones, or 85 with TLS. */
+const IDLE_CONNECTIONS_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Their share of the open files. Most of the share of a single address stays free. */
+const IDLE_FILES_FRACTION = 1 / 8;
+
+/**
+ * Beyond this share of the open files, a new connection replaces one that is between requests. It
+ * is just below the seven eighths at which a member refuses clients.
+ */
+const CROWDED_FILES_FRACTION = 27 / 32;
 
 export class IdleConnections {
   readonly #filesMax: number;

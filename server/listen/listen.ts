@@ -22,17 +22,7 @@ import { ConnectionMetrics } from './connection-metrics.ts';
 import { type SniffOptions, sniffConnection } from './connection-sniffer.ts';
 import { createHttp1Server, prepareFedServer } from './http1.ts';
 import { IdleConnections } from './idle-connections.ts';
-import {
-  CONNECTION_TICK_MS,
-  DESTROY_MS,
-  FIRST_BYTES_TIMEOUT_MS,
-  HTTP_BODIES_BYTES_MAX,
-  HTTP_BODY_BYTES_MAX,
-  KERNEL_UNSENT_BYTES,
-  LISTEN_BACKLOG,
-  SERVER_OPTIONS,
-  TICK_MS,
-} from './limits.ts';
+import { HTTP_BODY_BYTES_MAX, KERNEL_UNSENT_BYTES, SERVER_OPTIONS } from './limits.ts';
 import { ListenError, listenErrorFrom } from './listen-error.ts';
 import { type ListenTarget, parseListenUrl, printListenUrl } from './listen-url.ts';
 import { SocketPump } from './socket-pump.ts';
@@ -47,6 +37,30 @@ import type {
   ServedConnection,
   TlsOptions,
 } from './types.ts';
+
+/**
+ * A new connection must show its first bytes by then; some clients dial long before their first
+ * request. etcd: server/embed/serve.go ReadHeaderTimeout.
+ */
+const FIRST_BYTES_TIMEOUT_MS = 300_000;
+
+/**
+ * The period of the shared timer for deadlines and keepalive while calls wait for it. Otherwise it
+ * is SHARED_TICK_MS, and the timer runs only while connections are open.
+ */
+const TICK_MS = 20;
+
+/** The tick of the HTTP/2 engine, which counts budgets and timeouts in seconds. */
+const CONNECTION_TICK_MS = 1_000;
+
+/** Connections waiting to be accepted; the kernel's somaxconn caps it further. */
+const LISTEN_BACKLOG = 4096;
+
+/** Only an upper bound: a destroyed socket emits 'close' within one turn. */
+const DESTROY_MS = 1_000;
+
+/** Unfinished HTTP bodies of all connections: 16 of the largest. Buffers take up to twice that. */
+const HTTP_BODIES_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
  * Opens all URLs or none; a secure and an insecure one may share an address. Throws ListenError,

@@ -3,7 +3,12 @@
 // 9112.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import { PLAIN_HEAD_BYTES_MAX } from './limits.ts';
+
+/**
+ * HTTP/1.1: a longer head is read by node:http, which knows when it is too long. Tokens and cookies
+ * of usual size fit in.
+ */
+const PLAIN_HEAD_BYTES_MAX = 4096;
 
 export interface PlainHead {
   readonly method: string;

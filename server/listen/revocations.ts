@@ -13,9 +13,12 @@ import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { type CertificateId, idOf, isRevoked, parseLists, type RevokedSerials } from './crl.ts';
-import { REVOCATION_CHECK_MS, TLS_FILES_CHECK_MS } from './limits.ts';
+import { TLS_FILES_CHECK_MS } from './limits.ts';
 import { ListenError } from './listen-error.ts';
 import { printAddress } from './listen-url.ts';
+
+/** How long a revoked certificate keeps its open connections. Each check is one `stat`. */
+const REVOCATION_CHECK_MS = 1_000;
 
 type Chain = readonly CertificateId[];
 

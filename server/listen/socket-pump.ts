@@ -2,7 +2,9 @@
 // connection.
 
 import { setImmediate } from '../../lib/process/real-timers.ts';
-import { RESUMED_WRITES_MAX } from './limits.ts';
+
+/** Writes of SOCKET_BUFFER_BYTES that follow each other within a turn: 2 to 4 ms. */
+export const RESUMED_WRITES_MAX = 16;
 
 /** A connection that can flush its pending output. */
 export interface PumpedConnection {

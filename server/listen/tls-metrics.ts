@@ -8,7 +8,11 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Counter, Gauge, Labels, MetricRegistry } from '../../lib/base/metrics.ts';
 import { chainOf } from '../../lib/process/certificate-checks.ts';
 import { fingerprintOf, readBundle } from '../../lib/process/pem-bundle.ts';
-import { AUTHORITIES_SHOWN_MAX, CLIENTS_SHOWN_MAX } from './limits.ts';
+
+/** CAs listed in the metrics. A cluster has one or two; a public bundle has over a hundred. */
+const AUTHORITIES_SHOWN_MAX = 16;
+/** Connected clients that the metrics name for each CA. Others follow as these leave. */
+const CLIENTS_SHOWN_MAX = 16;
 
 const LOADED = {
   name: 'etcd_server_tls_certificate_expiration_timestamp_seconds',

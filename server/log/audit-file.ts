@@ -9,16 +9,26 @@ import { makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import { within } from '../../lib/process/scheduler.ts';
-import {
-  AUDIT_BUFFER_BYTES,
-  AUDIT_CLOSE_MS,
-  AUDIT_FLUSH_MS,
-  AUDIT_PIECE_BYTES,
-  AUDIT_RETRY_MS,
-  AUDIT_SPARE_PIECES,
-} from './limits.ts';
 import { backupName } from './log-rotation.ts';
 import { tidyBackups } from './rotating-file.ts';
+
+/** Audit lines that may wait for the disk: about 50,000. Requests in flight may double it. */
+const AUDIT_BUFFER_BYTES = 8 * 1024 * 1024;
+
+/** How long audit lines are buffered. A killed member loses them. */
+const AUDIT_FLUSH_MS = 50;
+
+/** Delay between attempts to write to a full disk. */
+const AUDIT_RETRY_MS = 200;
+
+/** How long a stop waits for the audit log. */
+const AUDIT_CLOSE_MS = 2000;
+
+/** Audit lines are collected in buffers of this size: mostly one for each write. */
+const AUDIT_PIECE_BYTES = 1024 * 1024;
+
+/** One is filled while the other is written. */
+const AUDIT_SPARE_PIECES = 2;
 
 const STDOUT = 1;
 const FILE_MODE = 0o600;

@@ -4,7 +4,9 @@
 
 import { basename, dirname } from 'node:path';
 import { UnixDatagrams } from '../../lib/process/unix-datagram.ts';
-import { JOURNAL_MESSAGE_BYTES_MAX } from './limits.ts';
+
+/** Maximum size of a journal message. A datagram holds about 200 kB, and more would need a file. */
+export const JOURNAL_MESSAGE_BYTES_MAX: number = 128 * 1024;
 
 export const JOURNAL_SOCKET = '/run/systemd/journal/socket';
 

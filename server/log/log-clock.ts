@@ -1,5 +1,13 @@
 // Formats log timestamps like etcd: UTC with microseconds.
-import { DRIFT_MS_MAX, STEP_BACK_MS_MAX } from './limits.ts';
+
+/** Maximum drift of timestamps from the wall clock before they are resynchronized. */
+const DRIFT_MS_MAX = 2;
+
+/**
+ * Timestamps pause during a backward clock step up to this size, so that lines stay in order. They
+ * follow larger steps.
+ */
+const STEP_BACK_MS_MAX = 1000;
 
 let offsetMs = Date.now() - performance.now();
 let lastMs = Number.NEGATIVE_INFINITY;

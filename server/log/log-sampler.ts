@@ -1,6 +1,14 @@
 // Samples repeated log messages: in each second the first hundred are written, then every
 // hundredth. etcd: the sampling of its zap configuration.
-import { LOG_LINES_PER_SECOND, LOG_MESSAGES_COUNTED_MAX } from './limits.ts';
+
+/**
+ * Of identical messages in one second, the first hundred are written, then every hundredth. etcd:
+ * zap's sampling.
+ */
+const LOG_LINES_PER_SECOND = 100;
+
+/** Distinct messages that the sampler tracks. Further ones share one counter. */
+const LOG_MESSAGES_COUNTED_MAX = 4096;
 
 /** Counts messages by second. Lines of different levels with one text are counted together. */
 export class LogSampler {

@@ -9,10 +9,15 @@ import { messageOf, shorten } from '../../lib/base/message-of.ts';
 import { escapeControls, withoutUrlPasswords } from '../../lib/base/safe-text.ts';
 import { LogOutput } from '../../lib/process/log-output.ts';
 import { JOURNAL_SOCKET, JournalOutput } from './journal.ts';
-import { LOG_FIELD_LENGTH_MAX } from './limits.ts';
 import { logTimestamp } from './log-clock.ts';
 import { LogSampler } from './log-sampler.ts';
 import { RotatingFile } from './rotating-file.ts';
+
+/**
+ * Maximum characters in a field, since clients control some values. It fits the text of a slow
+ * request.
+ */
+const LOG_FIELD_LENGTH_MAX = 20_000;
 
 /** The loggers of a process. */
 export interface Logging {

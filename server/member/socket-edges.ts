@@ -12,7 +12,6 @@ import { createRepairTicket } from '../cluster/transport/repair-ticket.ts';
 import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';
 import type { Listeners, ListenOptions } from '../listen/types.ts';
 import { createAsker } from './boot/bootstrap.ts';
-import { CALLS_GRACE_MS, HASH_QUESTION_MS } from './components/limits.ts';
 import { findMemoryBudget } from './components/memory-limit.ts';
 import { finishReplacement } from './disk/finish-replacement.ts';
 import { notePriority } from './duties/leadership-duties.ts';
@@ -34,6 +33,15 @@ import { openTracing } from './services/open-tracing.ts';
 import { createServices, type ServiceExtras, type Services } from './services/services.ts';
 import { warnOfBypasses } from './services/tenancy.ts';
 import { logPeerCertificate } from './sockets/peer-client-tls.ts';
+
+/**
+ * How long a stopping member waits for calls in flight. etcd waits the request timeout; its tests
+ * expect about a second.
+ */
+const CALLS_GRACE_MS = 5000;
+
+/** Hashing a member's whole data takes seconds; etcd allows the request timeout. */
+const HASH_QUESTION_MS = 10_000;
 
 const CALLER = 'member/socket-edges.ts';
 

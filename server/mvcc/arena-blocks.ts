@@ -4,7 +4,21 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import { readWord, writeWord } from '../../lib/base/bytes.ts';
-import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
+
+/**
+ * Bytes of one chunk of the key arena: big enough that chunks are few, small enough to allocate in
+ * no time.
+ */
+export const ARENA_CHUNK_BYTES: number = 1 << 20;
+
+/**
+ * Keys above this many bytes get a chunk of their own, so that the waste at a chunk's end stays
+ * small.
+ */
+export const ARENA_OWN_CHUNK_BYTES: number = ARENA_CHUNK_BYTES >>> 3;
+
+/** Chunks an arena may have; a key reference keeps 14 bits for the chunk. 16 GiB of key bytes. */
+const ARENA_CHUNKS_MAX = 1 << 14;
 
 const UNIT_SHIFT = 3;
 const OFFSET_BITS = 17;

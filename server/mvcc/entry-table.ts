@@ -7,8 +7,10 @@
 // cache miss.
 
 import { assert } from '../../lib/base/assert.ts';
-import { INDEX_ENTRIES_MAX } from './limits.ts';
 import { NumberTable } from './number-table.ts';
+
+/** Entries of the index at most: a leaf slot keeps one of its 32 bits for "deleted". */
+const INDEX_ENTRIES_MAX = 0x7fff_ffff;
 
 // The first four are set together.
 const MAIN = 0;

@@ -21,7 +21,10 @@ import { EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { KeyIndex } from './key-index.ts';
 import { writeVarint } from './key-value.ts';
-import { CHECKPOINT_PIECE_BYTES, INDEX_CHECKPOINT_VERSION } from './limits.ts';
+import { INDEX_CHECKPOINT_VERSION } from './limits.ts';
+
+/** Size at which a checkpoint piece ends. A slice of short keys fills a third of it. */
+const CHECKPOINT_PIECE_BYTES = 128 << 10;
 
 export const HEAD_PIECE = 0x48;
 export const ROWS_PIECE = 0x52;

@@ -13,13 +13,16 @@
 import { readWord, writeWord } from '../../lib/base/bytes.ts';
 import { Slab } from '../../lib/base/slab.ts';
 import { ArenaBlocks, offsetOf } from './arena-blocks.ts';
-import {
-  PREFIX_BYTES_MAX,
-  PREFIX_GAIN_BYTES_MIN,
-  SUFFIX_BYTES_MAX,
-  VALUE_SLAB_BYTES,
-  VALUE_SLAB_ITEM_BYTES_MAX,
-} from './limits.ts';
+import { VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX } from './limits.ts';
+
+/** The longest shared prefix and suffix of a key. Each length must fit in its byte. */
+const PREFIX_BYTES_MAX = 255;
+const SUFFIX_BYTES_MAX = 126;
+
+/**
+ * A new prefix must be this much longer than the neighbour's, so that a few keys repay its cost.
+ */
+const PREFIX_GAIN_BYTES_MIN = 12;
 
 // Tags in a key's first byte.
 const SUFFIX = 128;

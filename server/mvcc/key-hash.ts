@@ -14,7 +14,9 @@
 import { assert } from '../../lib/base/assert.ts';
 import type { EntryTable } from './entry-table.ts';
 import type { KeyArena } from './key-arena.ts';
-import { HASH_DEPTH_MAX } from './limits.ts';
+
+/** Bits of the key hash's directory: more than the keys that fit into memory need. */
+const HASH_DEPTH_MAX = 20;
 
 const SEGMENT_PLACES = 1024;
 const PLACE_MASK = SEGMENT_PLACES - 1;

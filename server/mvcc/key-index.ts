@@ -19,8 +19,11 @@ import { EntryTable } from './entry-table.ts';
 import { KeyArena } from './key-arena.ts';
 import { KeyHash } from './key-hash.ts';
 import { KeyTree } from './key-tree.ts';
-import { INDEX_HISTORY_BYTES, INDEX_KEY_BYTES } from './limits.ts';
 import { RevisionHistory } from './revision-history.ts';
+
+/** What the index takes at most for a key beside its bytes, and for each older revision. */
+const INDEX_KEY_BYTES = 60;
+const INDEX_HISTORY_BYTES = 32;
 
 export class KeyIndex {
   readonly #arena: KeyArena = new KeyArena();

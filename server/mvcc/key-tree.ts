@@ -14,7 +14,6 @@ import { assert } from '../../lib/base/assert.ts';
 import { compareBytes } from '../../lib/base/bytes.ts';
 import type { EntryTable } from './entry-table.ts';
 import type { KeyArena } from './key-arena.ts';
-import { TREE_HEIGHT_MAX } from './limits.ts';
 import { TreeCheck } from './tree-check.ts';
 import {
   CHILD,
@@ -26,6 +25,9 @@ import {
   LIVE,
   SEPARATOR,
 } from './tree-nodes.ts';
+
+/** Maximum height of the key tree; 64^7 keys is unreachable. */
+const TREE_HEIGHT_MAX = 8;
 
 /** A node with fewer slots than this looks for a neighbour to merge with. */
 const MERGE_BELOW = FANOUT / 4;

@@ -6,7 +6,9 @@ import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import { TOMBSTONE_KEY_BYTES, writeRevisionKey } from '../../lib/base/revision-key.ts';
-import { COMPACTION_HASHES_MAX } from './limits.ts';
+
+/** Compaction hashes remembered. etcd: server/storage/mvcc/hash.go hashStorageMaxSize. */
+const COMPACTION_HASHES_MAX = 10;
 
 const BUCKET_NAME = utf8Bytes('key');
 

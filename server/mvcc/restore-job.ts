@@ -8,8 +8,10 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { CompactMarks } from './checkpoint-reader.ts';
 import type { IndexBuilder } from './index-builder.ts';
 import type { KeyIndex } from './key-index.ts';
-import { RESTORE_BATCH_RECORDS } from './limits.ts';
 import { decodeMainRevision } from './stored-revision.ts';
+
+/** Records read from the backend at once while the index is rebuilt; about 5 ms of work. */
+const RESTORE_BATCH_RECORDS = 2000;
 
 export const SCHEDULED_COMPACT_KEY: Uint8Array = utf8Bytes('scheduledCompactRev');
 export const FINISHED_COMPACT_KEY: Uint8Array = utf8Bytes('finishedCompactRev');

@@ -12,8 +12,10 @@
 // Compaction truncates the chain at the block that holds the compact revision.
 
 import { assert } from '../../lib/base/assert.ts';
-import { HISTORY_WALK_BLOCKS } from './limits.ts';
 import { NumberTable } from './number-table.ts';
+
+/** Blocks of a key's history that a lookup follows before it searches: 1,000 versions. */
+const HISTORY_WALK_BLOCKS = 8;
 
 const PAGE_CLASS = 7;
 const PAGE_CELLS = 1 << PAGE_CLASS;

@@ -2,7 +2,12 @@
 // compaction from being scheduled, so new reads are refused alike on all members. It only delays
 // the deletion on this member, for as long as the response keeps a minimum pace.
 
-import { PINNED_BYTES_MIN, PINNED_MS_MAX } from './limits.ts';
+/**
+ * A response that delays a compaction must send this much in each such time: 35 kB/s. Clients take
+ * bytes in bursts of up to half their window, which a shorter time would take for a stall.
+ */
+export const PINNED_BYTES_MIN: number = 2 * 1024 * 1024;
+export const PINNED_MS_MAX = 60_000;
 
 export interface RevisionPin {
   readonly revision: number;

@@ -15,7 +15,6 @@ import { IndexBuilder } from './index-builder.ts';
 import { type CheckpointHost, CheckpointJob, type LeaseOf } from './index-checkpoint.ts';
 import { KeyIndex } from './key-index.ts';
 import { CompactionHashes, type KeyValueHash } from './kv-hasher.ts';
-import { CHECKPOINT_SLICE_RECORDS, VALUE_CACHE_BYTES } from './limits.ts';
 import { MvccStats } from './mvcc-stats.ts';
 import {
   FINISHED_COMPACT_KEY,
@@ -34,6 +33,18 @@ import { ValueCache } from './value-cache.ts';
 import type { WatchSource } from './watch/event-batch.ts';
 import { WatchHub, type WatchOptions } from './watch/watch-hub.ts';
 import { type TxnChanges, type WriteTarget, WriteTxn } from './write-txn.ts';
+
+/**
+ * Records per checkpoint slice: 0.3 ms, or 0.9 ms with keys scattered in memory, or 4 ms with a
+ * lease lookup for each.
+ */
+const CHECKPOINT_SLICE_RECORDS = 1500;
+
+/**
+ * Default budget of the value cache, half for written values and half for read values. Each half
+ * holds fifty thousand small values.
+ */
+const VALUE_CACHE_BYTES = 32 << 20;
 
 export interface MvccOptions extends WatchOptions {
   /** Bytes of KeyValues kept in memory for reads; 0 for none. */

@@ -3,7 +3,9 @@
 
 import type { Backend, Sweep, SweepRule } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
-import { KEEP_SLICE_ROWS } from './limits.ts';
+
+/** Index rows whose retained revisions are passed to a sweep per step: about 0.2 ms. */
+const KEEP_SLICE_ROWS = 8192;
 
 export class SweepRun {
   readonly #backend: Backend;

@@ -5,13 +5,19 @@
 // bound their size. A hot value goes round again, so that a list does not evict it.
 
 import { Slab } from '../../lib/base/slab.ts';
-import {
-  HOT_VALUE_HITS,
-  RENEWED_VALUES_MAX,
-  VALUE_CACHE_ITEM_BYTES_MAX,
-  VALUE_CACHE_SLOTS,
-} from './limits.ts';
 import { NO_PLACE, WrittenValues } from './written-values.ts';
+
+/** Slots of the value cache, a power of two; a slot costs 41 bytes. */
+export const VALUE_CACHE_SLOTS: number = 1 << 16;
+
+/** A cached value with this many hits is hot. A page that a few clients list has fewer. */
+const HOT_VALUE_HITS = 8;
+
+/** Hot values that one read may copy, which takes well under a millisecond for small ones. */
+const RENEWED_VALUES_MAX = 256;
+
+/** Values above this many bytes are not cached: RocksDB's own cost no longer dominates for them. */
+export const VALUE_CACHE_ITEM_BYTES_MAX: number = 64 << 10;
 
 /** No encoded KeyValue is smaller. */
 const VALUE_BYTES_MIN = 16;

@@ -8,9 +8,13 @@ import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, KeyValueWriter, storedKey } from './key-value.ts';
-import { TXN_CHANGES_KEPT } from './limits.ts';
 import type { MvccStats } from './mvcc-stats.ts';
 import type { ValueCache } from './value-cache.ts';
+
+/**
+ * A transaction's bookkeeping arrays are reused up to this many changes; larger ones are released.
+ */
+const TXN_CHANGES_KEPT = 4096;
 
 /** A transaction's changes in order; position i has sub revision i. */
 export interface TxnChanges {

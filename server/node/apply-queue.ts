@@ -9,9 +9,11 @@ import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryApplier } from './entry-applier.ts';
-import { APPLY_SLICE_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { SlowRequests } from './slow-requests.ts';
+
+/** Apply time per turn. Log replay at startup and commands applied in steps take many turns. */
+export const APPLY_SLICE_MS = 10;
 
 export interface ApplyQueueDeps {
   readonly clock: Clock;

@@ -5,7 +5,12 @@
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { RawNode } from '../raft/raw-node.ts';
-import { COMMIT_NOTICE_HOLD_MS } from './limits.ts';
+
+/**
+ * How long a commit index waits for entries to carry it: longer than the gap between a client's
+ * sequential writes, but negligible next to network latency for watchers on other members.
+ */
+export const COMMIT_NOTICE_HOLD_MS = 1;
 
 type Raft = Pick<RawNode, 'lastIndex' | 'committed' | 'hasUnsentCommit' | 'sendCommit'>;
 

@@ -4,8 +4,13 @@
 import { EtcdError } from '../../lib/base/errors.ts';
 import { encodeConfChange } from '../../lib/proto/gen/raft.ts';
 import type { ConfChange, ProposeResult } from '../raft/types.ts';
-import { PENDING_CONF_CHANGES_MAX } from './limits.ts';
 import type { Caller } from './propose/proposals.ts';
+
+/**
+ * Pending membership changes. Raft accepts one at a time, and only administrators or an operator
+ * make them.
+ */
+export const PENDING_CONF_CHANGES_MAX = 64;
 
 export type ConfChangeDone = (error: EtcdError | undefined) => void;
 

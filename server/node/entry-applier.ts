@@ -15,8 +15,14 @@ import { type Command, readIdentity } from '../apply/command.ts';
 import type { ResponseJob } from '../apply/response-job.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
-import { APPLY_BYTES_MAX, APPLY_ENTRIES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './propose/proposals.ts';
+
+/**
+ * Entries and bytes applied between clock checks. Small entries take 5 to 10 us each, large ones
+ * about 2 ms per megabyte.
+ */
+const APPLY_ENTRIES_MAX = 64;
+const APPLY_BYTES_MAX = 1024 * 1024;
 
 /** Callbacks into the rest of the node. */
 export interface EntryEvents {

@@ -3,8 +3,13 @@
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Entry } from '../raft/types.ts';
-import { TRACED_WAIT_MS_MIN, TRACED_WAITS_MAX } from './limits.ts';
 import type { LogWriter } from './ready-loop.ts';
+
+/** The waits that are remembered for traces. A request is answered within a few of them. */
+const TRACED_WAITS_MAX = 128;
+
+/** A shorter wait explains nothing about a request of 100 ms. */
+const TRACED_WAIT_MS_MIN = 2;
 
 interface Span {
   readonly first: number;

@@ -6,7 +6,18 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { type MemberId, type Message, MessageType } from '../raft/types.ts';
-import { CUT_OFF_ELECTION_TIMEOUTS, LEADERLESS_PEER_ELECTION_TIMEOUTS } from './limits.ts';
+
+/**
+ * A member counts as cut off after this many election timeouts without a leader. The count begins
+ * half a timeout after the leader's last message, and an election begins within two.
+ */
+const CUT_OFF_ELECTION_TIMEOUTS = 2;
+
+/**
+ * A peer counts as leaderless for this many election timeouts after it has shown so. A voter
+ * without a leader asks for votes at least once in two.
+ */
+const LEADERLESS_PEER_ELECTION_TIMEOUTS = 3;
 
 /** One unbroken period without a leader. Each period is a new object. */
 export interface LeaderAbsence {

@@ -29,7 +29,7 @@ import { EntryApplier } from './entry-applier.ts';
 import { LeaderContact } from './leader-contact.ts';
 import { LeaseKeeper } from './lease/lease-keeper.ts';
 import { LeaseProposer } from './lease/lease-proposer.ts';
-import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
+import { REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
 import type { NodeDeps, NodeOptions } from './node-deps.ts';
 import { ForeignProposals } from './propose/foreign-proposals.ts';
 import { NoSpaceAlarm, proposeNoSpace } from './propose/no-space-alarm.ts';
@@ -45,6 +45,17 @@ import { SnapshotInstalls } from './snapshot-installs.ts';
 import { StallGuard } from './stall-guard.ts';
 import { StoreCommits } from './store-commits.ts';
 import { Background } from './work/background.ts';
+
+/**
+ * etcd: server.go maxGapBetweenApplyAndCommitIndex. More than this and new requests are refused.
+ */
+const APPLY_LAG_MAX = 5000;
+
+/**
+ * etcd: maxPriorityGap. The higher limit for requests that free resources, with feature gate
+ * PriorityRequest.
+ */
+const PRIORITY_APPLY_LAG_MAX = 10_000;
 
 export class Node implements Proposer {
   readonly background: Background;

@@ -21,9 +21,20 @@ import {
 } from '../raft/types.ts';
 import { CommitNotices } from './commit-notices.ts';
 import type { LeaderContact } from './leader-contact.ts';
-import { LONE_TURNS_MIN, PROPOSAL_BATCH_BYTES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './propose/proposals.ts';
 import type { ReadIndexQueue } from './read/read-index.ts';
+
+/**
+ * Bytes handed to raft in one step, so that one WAL write and one Ready stay in the range of
+ * megabytes.
+ */
+const PROPOSAL_BATCH_BYTES_MAX = 4 * 1024 * 1024;
+
+/**
+ * This many consecutive single-entry turns indicate a lone client, whose fsyncs may block the loop.
+ * At two thousand requests per second, some turn in such a run always has two entries.
+ */
+export const LONE_TURNS_MIN = 16;
 
 /** The write-ahead log, as the loop uses it. */
 export interface LogWriter {

@@ -1,14 +1,26 @@
 // Detects whether this member's log is stalled or slow, and whether the others are committing
 // without it. It counts ticks, so time during which the whole process was frozen is ignored.
 
-import {
-  LEFT_BEHIND_FACTOR,
-  SLOW_LAG_FACTOR,
-  SLOW_LAG_MS_MIN,
-  SLOW_MS,
-  SLOW_SYNC_MEMORY_MS,
-  SLOW_SYNC_MS_MAX,
-} from './limits.ts';
+/**
+ * A stalled member is left behind when it has waited this many times as long as the others need to
+ * commit. Equally slow disks differ by a factor of two at most, through the phase of their syncs.
+ */
+const LEFT_BEHIND_FACTOR = 3;
+
+/**
+ * A disk that ends a stall within this time is slow, not hung: a request that waits for two such
+ * syncs is still answered. For SLOW_SYNC_MEMORY_MS its syncs may then take this long.
+ */
+const SLOW_SYNC_MS_MAX = 3500;
+const SLOW_SYNC_MEMORY_MS = 5 * 60_000;
+
+/**
+ * A member lags if its disk gets an entry this long after the commit, and this many times as long
+ * as the commit took. It is slow after lagging for SLOW_MS, which a burst of writes does not cause.
+ */
+const SLOW_LAG_MS_MIN = 200;
+const SLOW_LAG_FACTOR = 2;
+const SLOW_MS = 15_000;
 
 export interface LogProgress {
   /** Identifies the oldest write that waits for the disk; 0 without one. */

@@ -7,8 +7,14 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { LeaseClock } from './lease/lease-clock.ts';
-import { LEASE_PAUSE_AFTER_MS, LEASE_PAUSE_WRITES_MS_MAX, STALL_MS_MIN } from './limits.ts';
+import { LEASE_PAUSE_AFTER_MS } from './limits.ts';
 import { StallDetector, type StallState } from './stall-detector.ts';
+
+/** A sync counts as stalled after an election timeout, but no sooner than etcd calls it slow. */
+const STALL_MS_MIN = 1000;
+
+/** A leader that takes no renewals defers expiry for this long while the cluster takes writes. */
+export const LEASE_PAUSE_WRITES_MS_MAX = 5000;
 
 export interface StallGuardDeps {
   readonly raft: RawNode;

@@ -9,8 +9,16 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import type { SnapshotKeeper } from './duties/snapshot-keeper.ts';
 import type { EntryApplier } from './entry-applier.ts';
-import { COMMIT_BYTES_MAX, COMMIT_ENTRIES_MAX } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
+
+/**
+ * Entries per store batch. Committing this many small entries blocks the event loop for 0.1 to 0.2
+ * ms, a negligible cost per entry.
+ */
+export const COMMIT_ENTRIES_MAX = 64;
+
+/** Bytes of entries in one batch: their values stay in memory until they are committed. */
+export const COMMIT_BYTES_MAX: number = 256 * 1024;
 
 export interface StoreCommitOptions {
   /** Maximum delay between applying a change and committing it. etcd: --backend-batch-interval. */

@@ -2,7 +2,6 @@
 // change at a time is safe without joint consensus: majorities of two configurations that differ by
 // one voter overlap (thesis 4.1).
 
-import { MAX_MEMBERS } from './limits.ts';
 import type { Members } from './members.ts';
 import {
   type ConfChange,
@@ -11,6 +10,11 @@ import {
   type MemberId,
   NO_MEMBER,
 } from './types.ts';
+
+/**
+ * Members in one configuration. etcd has no limit; far above any cluster that would still commit.
+ */
+export const MAX_MEMBERS = 256;
 
 /**
  * Applies `change`; a new member's progress starts at `next`. Ignores node id 0 (a change refused

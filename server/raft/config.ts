@@ -2,15 +2,33 @@
 
 import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { InvalidRaftStateError } from './errors.ts';
-import {
-  DEFAULT_ELECTION_TICKS,
-  DEFAULT_HEARTBEAT_TICKS,
-  DEFAULT_MAX_INFLIGHT_BYTES,
-  DEFAULT_MAX_INFLIGHT_MESSAGES,
-  DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES,
-  DEFAULT_MAX_UNCOMMITTED_BYTES,
-} from './limits.ts';
+import { DEFAULT_MAX_UNCOMMITTED_BYTES } from './limits.ts';
 import { type MemberId, NO_MEMBER } from './types.ts';
+
+/**
+ * Ticks without a leader before a member campaigns; with 100 ms ticks this is etcd's 1 s election
+ * timeout.
+ */
+const DEFAULT_ELECTION_TICKS = 10;
+
+/** Ticks between heartbeats. etcd: one tick is one heartbeat interval. */
+const DEFAULT_HEARTBEAT_TICKS = 1;
+
+/**
+ * Entries in one append message. etcd: maxSizePerMsg; small enough that a lost message is cheap to
+ * send again.
+ */
+const DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES = 1024 * 1024;
+
+/**
+ * In-flight append messages per member. etcd: maxInflightMsgs; with 1 MiB each this fills any link.
+ */
+const DEFAULT_MAX_INFLIGHT_MESSAGES = 512;
+
+/**
+ * In-flight bytes per member. Bounds the send queue of a member that is connected but unresponsive.
+ */
+const DEFAULT_MAX_INFLIGHT_BYTES = 256 * 1024 * 1024;
 
 /** All options, with defaults applied. */
 export interface RaftConfig {

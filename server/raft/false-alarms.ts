@@ -1,8 +1,16 @@
 // Decides whether refused connections count as the death of a member. A proxy in front of a live
 // member refuses them too while it restarts, and the two look alike until the member is back.
 
-import { FALSE_ALARM_ELECTION_TIMEOUTS, WARY_ELECTION_TIMEOUTS } from './limits.ts';
 import type { MemberId } from './types.ts';
+
+/** A member that is away for longer than this would have lost its leadership in any case. */
+const FALSE_ALARM_ELECTION_TIMEOUTS = 2;
+
+/**
+ * How long followers wait out their election timeout after a false alarm: an hour by default, which
+ * outlasts a rollout of proxies. The price is a failover as slow as etcd's.
+ */
+export const WARY_ELECTION_TIMEOUTS = 3600;
 
 interface Peer {
   /** Identifies its process; empty if it does not say. */

@@ -2,8 +2,13 @@
 // unknown. Senders never retry, so these proposals would otherwise be lost. (etcd-io/raft drops
 // them, and their clients time out.)
 
-import { HELD_PROPOSAL_BYTES_MAX } from './limits.ts';
 import type { Message } from './types.ts';
+
+/**
+ * Bytes of forwarded proposals held for the next leader: at most a second's worth on a gigabit
+ * link.
+ */
+export const HELD_PROPOSAL_BYTES_MAX: number = 64 * 1024 * 1024;
 
 interface Held {
   readonly message: Message;

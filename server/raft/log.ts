@@ -7,9 +7,14 @@
 
 import { at, broken } from '../../lib/base/assert.ts';
 import { Durability } from './durability.ts';
-import { MAX_COMMITTED_PER_READY } from './limits.ts';
 import { type MemoryLog, UNKNOWN_TERM } from './memory-log.ts';
 import { type Entry, EntryType, type Snapshot } from './types.ts';
+
+/**
+ * Entries handed out for applying in one Ready: keeps one turn of the node short after a restart
+ * with a long log.
+ */
+export const MAX_COMMITTED_PER_READY = 8192;
 
 const NO_ENTRIES: readonly Entry[] = [];
 

@@ -1,8 +1,10 @@
 // The leader priorities that members have announced. They decide who campaigns first and who is
 // offered leadership, but never a vote: the lowest may be the only one with the newest entries.
 
-import { PRIORITIES_MAX } from './limits.ts';
 import type { MemberId } from './types.ts';
+
+/** Senders announce a priority before they are known as members. No cluster sees this many. */
+const PRIORITIES_MAX = 4096;
 
 export class Priorities {
   readonly #announced: Map<MemberId, number> = new Map();

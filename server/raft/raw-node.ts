@@ -18,7 +18,7 @@ import {
   selfPersisted,
   transferTo,
 } from './leader.ts';
-import { ENTRY_MEMORY_BYTES, ENTRY_OVERHEAD_BYTES } from './limits.ts';
+import { ENTRY_OVERHEAD_BYTES } from './limits.ts';
 import { RaftLog } from './log.ts';
 import type { MemoryLog } from './memory-log.ts';
 import { unplacedEntry } from './messages.ts';
@@ -48,6 +48,9 @@ import {
   type Ready,
   type SoftState,
 } from './types.ts';
+
+/** Memory per entry excluding its data: the object, its byte view and its slot in the log. */
+export const ENTRY_MEMORY_BYTES = 200;
 
 const NO_LEADER: ProposeResult & ReadIndexResult = { kind: 'dropped', reason: 'noLeader' };
 const TOO_MANY_READS: ReadIndexResult = { kind: 'dropped', reason: 'tooManyReads' };

@@ -11,8 +11,12 @@
 // request's context).
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import { MAX_PENDING_READS } from './limits.ts';
 import type { Entry, MemberId } from './types.ts';
+
+/**
+ * Reads awaiting confirmation. Further requests are dropped, and the caller retries after 500 ms.
+ */
+export const MAX_PENDING_READS: number = 16 * 1024;
 
 /**
  * A read request. `entries` is a single entry with the caller's context, which the response echoes.

@@ -14,11 +14,17 @@
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
-import { APPENDS_PER_READY_MAX, ENTRY_OVERHEAD_BYTES } from './limits.ts';
+import { ENTRY_OVERHEAD_BYTES } from './limits.ts';
 import { UNKNOWN_TERM } from './memory-log.ts';
 import { NO_ENTRIES } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { type Entry, EntryType, type MemberId, MessageType, NO_MEMBER } from './types.ts';
+
+/**
+ * Append messages per member in one Ready. etcd fills the whole window at once, but here that
+ * blocks all requests, and a learner may be 700 000 entries behind after its snapshot.
+ */
+const APPENDS_PER_READY_MAX = 8;
 
 /**
  * Appends an entry of the leader's own term. It counts for the leader itself once it is durable.

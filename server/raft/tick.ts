@@ -2,9 +2,15 @@
 
 import type { RaftCore } from './core.ts';
 import { maybeCampaign, successorsOf, turnOf } from './election.ts';
-import { GONE_RETRY_TICKS, GONE_TURN_TICKS } from './limits.ts';
+import { GONE_RETRY_TICKS } from './limits.ts';
 import { broadcastHeartbeat } from './replication.ts';
 import { NO_MEMBER } from './types.ts';
+
+/**
+ * Ticks between the campaigns of followers whose leader is gone. Members do not tick together, so
+ * two ticks leave each at least one whole tick for its election.
+ */
+const GONE_TURN_TICKS = 2;
 
 export function tickCore(core: RaftCore): void {
   core.heldProposals.tick();

@@ -4,15 +4,7 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
-import {
-  READ_ERROR_SURVEYS,
-  RECHECK_PAUSE_MS,
-  REPAIRS_MAX,
-  REVIEW_MS_MAX,
-  REVIEW_MS_MIN,
-  REVIEW_PAUSE_FACTOR,
-  SURVEY_INTERVAL_MS,
-} from './limits.ts';
+import { RECHECK_PAUSE_MS, REPAIRS_MAX, SURVEY_INTERVAL_MS } from './limits.ts';
 import {
   type ClusterSurvey,
   type PeerState,
@@ -22,6 +14,17 @@ import {
   repairObstacle,
 } from './repair-plan.ts';
 import { NO_DAMAGE, NO_RECORD, type RepairRecord } from './repair-record.ts';
+
+/**
+ * The wait between two reviews of a damaged store doubles within these bounds. It is also at least
+ * REVIEW_PAUSE_FACTOR times as long as the last review, which may read gigabytes.
+ */
+const REVIEW_MS_MIN = 1000;
+const REVIEW_MS_MAX = 30_000;
+const REVIEW_PAUSE_FACTOR = 3;
+
+/** Unlike a wrong checksum, a read error may pass, so it gets ten seconds before a repair. */
+const READ_ERROR_SURVEYS = 20;
 
 export type RepairState =
   /** The record is not read yet. */

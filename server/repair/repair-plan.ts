@@ -2,14 +2,15 @@
 
 import { backoffMs } from '../../lib/base/backoff.ts';
 import type { RepairMode } from '../config/config-disk.ts';
-import {
-  COPY_SPACE_FACTOR,
-  REPAIR_SPAN_MS,
-  REPAIRS_MAX,
-  RETRY_MS_MAX,
-  RETRY_MS_MIN,
-} from './limits.ts';
+import { REPAIR_SPAN_MS, REPAIRS_MAX } from './limits.ts';
 import type { RepairRecord } from './repair-record.ts';
+
+/** The wait after a failed repair doubles within these bounds, since each one loads a peer. */
+const RETRY_MS_MIN = 1000;
+const RETRY_MS_MAX = 60_000;
+
+/** Free space for a copy, per byte of the peer's database: its tables, and some of its logs. */
+const COPY_SPACE_FACTOR = 1.25;
 
 /** A member that has answered. */
 export interface PeerState {

@@ -7,7 +7,9 @@ import type { RangeRequest, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { ReadRules } from '../apply/request-access.ts';
 import type { Identity } from '../auth/types.ts';
 import type { GrpcCall } from './grpc/types.ts';
-import { AUTH_REVISION_GAP_MAX } from './limits.ts';
+
+/** A restore raises the auth revision by this much for each second since the previous one. */
+const AUTH_REVISION_GAP_MAX = 100_000;
 
 type Credentials = Pick<GrpcCall, 'metadata' | 'peer'>;
 

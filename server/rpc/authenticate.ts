@@ -14,11 +14,19 @@ import type { Identity, PasswordSource, StoredPassword } from '../auth/types.ts'
 import type { Proposer } from '../node/api.ts';
 import type { CallAccess } from './access.ts';
 import type { GrpcPeer, UnaryCall } from './grpc/types.ts';
-import { LOGIN_TRIES_MAX, PASSWORD_WORK_FRACTION } from './limits.ts';
 import { isClientV3 } from './redirects.ts';
 import type { RepeatedCalls } from './repeated-calls.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
+
+/** Maximum password checks per login when users keep changing. Each takes 0.1 s. */
+const LOGIN_TRIES_MAX = 10;
+
+/**
+ * The part of a password check that counts as its call's work. Writes count only part of their cost
+ * too, and an occasional login must not outrank a flood of them.
+ */
+const PASSWORD_WORK_FRACTION = 1 / 4;
 
 /** The client of a password job. Clients with the same name share a queue. */
 export interface PasswordClient {

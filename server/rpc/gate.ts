@@ -12,9 +12,21 @@ import {
 import type { Counter, MetricRegistry } from '../../lib/base/metrics.ts';
 import { decodeRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { AnyCall, Interceptor } from './grpc/types.ts';
-import { COUNTED_VERSIONS_MAX, LEADERLESS_CHECKS_MAX, VERSION_LENGTH_MAX } from './limits.ts';
 import { traitsOf } from './methods.ts';
 import { failWith } from './status.ts';
+
+/**
+ * Distinct client versions in the metrics. Further ones share a label, since clients control it.
+ */
+const COUNTED_VERSIONS_MAX = 32;
+
+/**
+ * etcd: maxNoLeaderCnt. Election timeouts without a leader before streams that want one are ended.
+ */
+const LEADERLESS_CHECKS_MAX = 3;
+
+/** A longer client version is not used as a label. */
+const VERSION_LENGTH_MAX = 64;
 
 const NO_LEADER_METADATA = 'hasleader';
 const API_VERSION_METADATA = 'client-api-version';

@@ -15,7 +15,9 @@ import type { Command } from '../apply/command.ts';
 import type { ApplyResult, TxnResult } from '../apply/result.ts';
 import { type CallStats, type CallSubject, UNKNOWN_STATS } from './grpc/types.ts';
 import { isReadOnlyTxn } from './kv-checks.ts';
-import { TRACED_KEY_BYTES_MAX } from './limits.ts';
+
+/** A key in a trace is cut to this; it is more than Kubernetes' usual ones. */
+const TRACED_KEY_BYTES_MAX = 256;
 
 /** `result` is undefined for a call that failed, and `responseBytes` zero. */
 export function statsOf(

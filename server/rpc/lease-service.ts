@@ -21,11 +21,16 @@ import type { LeaseTimes } from '../node/lease/lease-access.ts';
 import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { traceSubjectOf } from './kv-stats.ts';
-import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
 import type { RepeatedCalls } from './repeated-calls.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './response-pieces.ts';
 import { failCall, unary, withEmptyRequest } from './status.ts';
+
+/**
+ * Keep-alives of one stream that wait for the leader or for a revocation; more are not read
+ * meanwhile.
+ */
+const KEEP_ALIVES_WAITING_MAX = 256;
 
 /** The member's view of leases; on a follower the node asks the leader. */
 export interface LeaseKeeping {

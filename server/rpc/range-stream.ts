@@ -22,9 +22,14 @@ import type {
 } from './grpc/types.ts';
 import { checkRange } from './kv-checks.ts';
 import { createRangeEncoder, type HeaderEncoder } from './kv-responses.ts';
-import { CHUNK_KEYS_MAX } from './limits.ts';
 import { fieldHead, hasLargeRows, rangePieces } from './response-pieces.ts';
 import { failCall, failWith } from './status.ts';
+
+/**
+ * Keys in one part of a streamed range: more would hold the event loop. A part of tiny keys is then
+ * smaller than it might be.
+ */
+const CHUNK_KEYS_MAX = 5000;
 
 /** etcd: initialStreamChunkLimit. */
 const FIRST_CHUNK_KEYS = 10;

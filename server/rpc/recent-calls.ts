@@ -7,7 +7,12 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import { CODE_NAMES } from './grpc/grpc-metrics.ts';
 import type { AnyCall, FinishObserver, Interceptor } from './grpc/types.ts';
-import { RECENT_CALLS_KEPT } from './limits.ts';
+
+/**
+ * Calls of one kind that /debug/requests remembers: 45 methods with 9 kinds of 10, of 100 bytes
+ * each.
+ */
+const RECENT_CALLS_KEPT = 10;
 
 /** The duration buckets in seconds, from x/net/trace. */
 const CLASS_BOUNDS: readonly number[] = [0.05, 0.1, 0.2, 0.5, 1, 10, 100];

@@ -9,13 +9,17 @@ import { DecodeError } from '../../lib/proto/reader.ts';
 import type { LeaderAbsence } from '../node/leader-contact.ts';
 import type { GrpcCall, GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';
-import {
-  REDIRECT_BACKOFF_MS,
-  REDIRECT_DEADLINE_FRACTION,
-  REDIRECTS_PER_TICK,
-  TXN_OPS_IN_ALL_MAX,
-} from './limits.ts';
+import { REDIRECTS_PER_TICK, TXN_OPS_IN_ALL_MAX } from './limits.ts';
 import { hasMoreOps } from './txn-size.ts';
+
+/**
+ * The fraction of a call's remaining timeout after which it is redirected. clientv3 gives up after
+ * 100 attempts, which then last for 99 % of the timeout if it has only one endpoint.
+ */
+const REDIRECT_DEADLINE_FRACTION = 0.05;
+
+/** clientv3 waits this long before it repeats a call. With less time left, the call has failed. */
+const REDIRECT_BACKOFF_MS = 25;
 
 /**
  * The unary methods that wait for a leader and that clientv3 retries. A write's proposal refers to

@@ -8,8 +8,17 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, GrpcStatus, OUT_OF_SERVICE } from '../../lib/base/errors.ts';
 import type { LeaderAbsence } from '../node/leader-contact.ts';
 import type { GrpcCall, GrpcPeer } from './grpc/types.ts';
-import { REDIRECT_REPEATED_MS, REDIRECTS_PER_TICK, RETURN_TRAVEL_MS } from './limits.ts';
+import { REDIRECTS_PER_TICK } from './limits.ts';
 import { dueMsOf, type Ending, isClientV3, redirect } from './redirects.ts';
+
+/**
+ * The least age at which a renewal's stream, or a login without a deadline, is redirected.
+ * `KeepAliveOnce` repeats both without a pause.
+ */
+const REDIRECT_REPEATED_MS = 300;
+
+/** The time that a redirected call may need for its way back, beside its stays on other members. */
+const RETURN_TRAVEL_MS = 200;
 
 /**
  * Ends a login, with which clientv3 begins each stream. Once its attempts are used up, clientv3

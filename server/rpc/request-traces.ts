@@ -9,7 +9,15 @@ import type { EntryTimes } from '../node/entry-times.ts';
 import type { SlowApply } from '../node/slow-requests.ts';
 import type { CallSubject, CallTimes, UnaryCall } from './grpc/types.ts';
 import { traceSubjectOf } from './kv-stats.ts';
-import { TRACE_INTERVAL_MS, TRACE_MS_MIN, TRACED_WORK_MS_MIN } from './limits.ts';
+
+/** etcd: v3_server.go traceThreshold. */
+const TRACE_MS_MIN = 100;
+
+/** One trace in this time for each phase: a slow member must not also flood its log. */
+const TRACE_INTERVAL_MS = 1000;
+
+/** Less work than this delays nobody, so twice as much is no reason for another trace. */
+const TRACED_WORK_MS_MIN = 5;
 
 const PHASES = ['queue', 'agreement', 'disk', 'apply', 'response'] as const;
 

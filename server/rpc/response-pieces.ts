@@ -41,14 +41,19 @@ import {
   writeRangeTail,
   writeTxnHead,
 } from './kv-responses.ts';
-import {
-  LEASES_PER_PIECE,
-  RESPONSE_BYTES_AT_ONCE,
-  RESPONSE_PIECE_BYTES,
-  RESPONSE_ROWS_AT_ONCE,
-  ROW_HEADS_MAX,
-  ROW_PIECE_BYTES_MIN,
-} from './limits.ts';
+import { RESPONSE_BYTES_AT_ONCE, RESPONSE_ROWS_AT_ONCE } from './limits.ts';
+
+/** The size of one piece of a large response, equal to the largest frame sent. */
+export const RESPONSE_PIECE_BYTES: number = 64 * 1024;
+
+/** A row of this size is a piece of its own, because copying it costs more than one more piece. */
+const ROW_PIECE_BYTES_MIN = 2048;
+
+/** The tags and lengths of such rows that are remembered, at about 200 bytes each. */
+const ROW_HEADS_MAX = 1024;
+
+/** Leases per piece of a long list, at up to 1 us each. */
+export const LEASES_PER_PIECE = 2000;
 
 export type Pieces = Generator<Uint8Array, void, undefined>;
 

@@ -18,8 +18,23 @@ import type {
   ServerStreamCall,
   ServerStreamListener,
 } from './grpc/types.ts';
-import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_READ_BYTES, SNAPSHOT_STALL_MS } from './limits.ts';
 import { failCall, failWith } from './status.ts';
+
+/**
+ * A snapshot download without progress for this long is aborted, because only a few can run and
+ * others may be waiting. A slow backup target stalls for seconds; a load balancer's dead connection
+ * stalls forever.
+ */
+export const SNAPSHOT_STALL_MS: number = 3 * 60 * 1000;
+
+/** Bytes of a snapshot in one message. etcd: snapshotSendBufferSize. */
+const SNAPSHOT_PIECE_BYTES = 32 * 1024;
+
+/**
+ * Bytes of a snapshot that are read at once. A read takes a turn of the event loop, 3 ms on a busy
+ * member: read piece by piece, a snapshot left at 12 MB/s.
+ */
+const SNAPSHOT_READ_BYTES = 8 * SNAPSHOT_PIECE_BYTES;
 
 /** A finished snapshot file. */
 export interface SnapshotSource {

@@ -15,9 +15,15 @@ import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { EventSpan, StreamedEvents } from '../mvcc/watch/streamed-events.ts';
 import type { WatchEvent, WatchResponse } from '../mvcc/watch/watch-types.ts';
 import type { BidiCall, MessageEncoder } from './grpc/types.ts';
-import { EVENTS_PER_PIECE, RESPONSE_ROWS_AT_ONCE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
+import { RESPONSE_ROWS_AT_ONCE } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { PAUSE, type Pieces } from './response-pieces.ts';
+
+/** Events per piece of a large watch response, at up to 0.5 us each. */
+export const EVENTS_PER_PIECE = 2000;
+
+/** A watch response up to this size is kept for the next watcher; a larger one pins too much. */
+const SHARED_EVENTS_BYTES_MAX = 256 * 1024;
 
 /**
  * The maximum size of a response without events: a 48-byte header, the watch ID and the fragment

@@ -18,11 +18,22 @@ import type { WatchStream } from '../mvcc/watch/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
-import { WATCH_RESPONSES_UNREAD_MAX, WATCH_STOPPED_MS } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
 import type { WatchShare } from './tenants/watch-share.ts';
 import { EventSender } from './watch-events.ts';
+
+/**
+ * Control responses queued on a full watch stream before it stops reading requests. etcd:
+ * v3rpc/watch.go ctrlStreamBufLen.
+ */
+export const WATCH_RESPONSES_UNREAD_MAX = 128;
+
+/**
+ * A watch stream that was full for this long has a client that had stopped. Writes do not wait
+ * while it catches up. An API server has stopped trusting its cache by then.
+ */
+const WATCH_STOPPED_MS = 3_000;
 
 export interface WatchServiceDeps {
   readonly hub: WatchHub;

@@ -5,12 +5,17 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type DiskSpace, diskSpaceOf } from '../../lib/process/disk-space.ts';
 import type { DataPaths } from './data-dir.ts';
-import { SEGMENT_BYTES_MIN, SEGMENTS_PER_SMALL_DISK } from './limits.ts';
 import { logReserveBytes, storeReserveBytes } from './rocks/generations/reserve.ts';
 import { diskBytesOf } from './rocks/generations/tuning.ts';
 import { ASIDE_DIRECTORY } from './rocks/opening/set-aside.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { SEGMENT_SIZE_BYTES } from './wal/limits.ts';
+
+/** The number of WAL segments that fit a disk below 4 GB. The five kept ones take a thirteenth. */
+const SEGMENTS_PER_SMALL_DISK = 64;
+
+/** The smallest WAL segment. Each new one costs three syncs, and a request may have 1.5 MiB. */
+const SEGMENT_BYTES_MIN = 4_000_000;
 
 type Room = { readonly freeBytes: number; readonly reserveBytes: number };
 

@@ -10,8 +10,10 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
 import type { SpilledEntries, SpilledLog } from '../raft/spilled-log.ts';
 import type { Entry } from '../raft/types.ts';
-import { SPILL_CHUNK_BYTES } from './limits.ts';
 import { freeBuffers } from './rocks/free-buffers.ts';
+
+/** Entries of a spill that are read together: what one Raft message holds. */
+const SPILL_CHUNK_BYTES = 1024 * 1024;
 
 /** The term as a double, the type, and the length of the data. */
 const HEAD_BYTES = 13;

@@ -9,18 +9,35 @@ import { Progress } from '../../lib/base/progress.ts';
 import { PlaceQueue } from '../../lib/base/semaphore.ts';
 import { diskSpaceOf } from '../../lib/process/disk-space.ts';
 import { storeRoom } from './disk-room.ts';
-import {
-  CLIENT_EXPORTS_MAX,
-  CLIENT_EXPORTS_WAITING_MAX,
-  EXPORT_PIECE_BYTES,
-  LINKED_STORE_BYTES_MIN,
-  PEER_EXPORTS_MAX,
-  PEER_EXPORTS_WAITING_MAX,
-} from './limits.ts';
+import { EXPORT_PIECE_BYTES } from './limits.ts';
 import { streamThreadsMax } from './rocks/bulk/store-thread.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
 import { SnapshotReader } from './rocks/snapshots/snapshot-thread.ts';
+
+/**
+ * Concurrent client exports, each with a thread and a view of the store. This allows a backup, an
+ * inspection and a test copy; more would only compete for the disk.
+ */
+export const CLIENT_EXPORTS_MAX = 4;
+
+/** Queued client exports; further ones are rejected. This many suggests a runaway script. */
+export const CLIENT_EXPORTS_WAITING_MAX = 64;
+
+/**
+ * Concurrent peer exports, counted separately so that a lagging member never waits for backups. A
+ * new leader of five members may have four lagging followers.
+ */
+export const PEER_EXPORTS_MAX = 4;
+
+/** Queued peer exports. The transport has at most 16 in flight. */
+const PEER_EXPORTS_WAITING_MAX = 16;
+
+/**
+ * A smaller store is sent as a database. Its files are mostly RocksDB's logs, which hold deleted
+ * records too, and which the receiver would write a second time as tables.
+ */
+const LINKED_STORE_BYTES_MIN = 128 * 1024 * 1024;
 
 /** An export that is ready to be read. */
 export interface SnapshotBytes {

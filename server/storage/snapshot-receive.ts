@@ -4,7 +4,13 @@ import { open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { move } from '../../lib/process/durable-files.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
-import { RECEIVE_PAUSE_MS_MAX, RECEIVE_PAUSES_MS_MAX, RECEIVED_SYNC_BYTES } from './limits.ts';
+import { RECEIVED_SYNC_BYTES } from './limits.ts';
+
+/** The longest pause after a piece. On a slow link, pieces take long but cause little load. */
+const RECEIVE_PAUSE_MS_MAX = 50;
+
+/** Total pause time per received database. */
+const RECEIVE_PAUSES_MS_MAX = 60_000;
 
 let receiveCount = 0;
 

@@ -5,7 +5,9 @@ import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { CPU_INFO_BYTES } from './limits.ts';
+
+/** Bytes to read from /proc/cpuinfo: enough for the first of possibly hundreds of processors. */
+const CPU_INFO_BYTES = 8 * 1024;
 
 const PACKAGE = '@nxtedition/rocksdb';
 /** The prebuilt binary is compiled for AMD's first Zen. These are in Intel's Haswell too. */

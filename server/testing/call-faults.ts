@@ -11,8 +11,10 @@ import type {
   ServiceTable,
 } from '../rpc/grpc/types.ts';
 import { failCall } from '../rpc/status.ts';
-import { DELAY_MS_MAX } from './limits.ts';
 import type { FailureCode } from './types.ts';
+
+/** The maximum delay of a Node timer. */
+const DELAY_MS_MAX = 0x7fff_ffff;
 
 type Failure = readonly [status: GrpcStatusCode, message: string];
 

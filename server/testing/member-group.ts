@@ -3,9 +3,11 @@
 
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import type { ServerFlags } from '../embed/flag-config.ts';
-import { DISCONNECT_TURNS } from './limits.ts';
 import type { MemberControl, MemberView } from './local-member.ts';
 import { until } from './until.ts';
+
+/** Turns for a socket's close to reach its gRPC channel, with a margin. */
+const DISCONNECT_TURNS = 10;
 
 /** A member's place in the group, whether it runs or not. */
 export interface Seat {

@@ -5,7 +5,13 @@ import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { PORT_ATTEMPTS_MAX, PORT_END, PORT_FIRST } from './limits.ts';
+
+/** Below the ephemeral ports and those of etcd's end-to-end tests. */
+const PORT_FIRST = 13_000;
+const PORT_END = 20_000;
+
+/** Enough to find a free port when nine of ten are taken. */
+const PORT_ATTEMPTS_MAX = 100;
 
 export interface PortClaim {
   readonly port: number;

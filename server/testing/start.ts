@@ -3,12 +3,21 @@ import { EtcdClient } from '../../client/client.ts';
 import { at } from '../../lib/base/assert.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import type { ServerFlags } from '../embed/flag-config.ts';
-import { BCRYPT_COST, CLUSTER_ELECTION_MS, CLUSTER_HEARTBEAT_MS, MEMBERS_MAX } from './limits.ts';
 import { LocalMember, type MemberControl } from './local-member.ts';
 import { MemberGroup, type Seat } from './member-group.ts';
 import { claimPort } from './port-claim.ts';
 import { remoteMember } from './remote-member.ts';
 import type { ClusterOptions, EtcdOptions, TestCluster, TestEtcd, TestMember } from './types.ts';
+
+/** Half of etcd's defaults: fast failover without spurious elections on a busy machine. */
+const CLUSTER_HEARTBEAT_MS = 50;
+const CLUSTER_ELECTION_MS = 500;
+
+/** Two more than etcd recommends. The number of connections grows quadratically. */
+const MEMBERS_MAX = 9;
+
+/** bcrypt's lowest cost: a login takes a millisecond instead of sixty. */
+const BCRYPT_COST = 4;
 
 /**
  * Starts an etcd of one member on a free port of 127.0.0.1, with its data in memory.

@@ -1,7 +1,12 @@
 // Polls for a state of the members, with a real-time timeout.
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
-import { POLL_MS, WAIT_MS_MAX } from './limits.ts';
+
+/** The polling interval for awaited states. Most are reached after one round trip. */
+const POLL_MS = 2;
+
+/** Enough for dozens of elections, even on a busy machine. */
+const WAIT_MS_MAX = 30_000;
 
 /** Polls until the result is neither undefined nor false. `what` completes "waiting for". */
 export async function until<T>(

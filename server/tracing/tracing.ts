@@ -25,7 +25,12 @@ import { within } from '../../lib/process/scheduler.ts';
 import { systemContext } from '../../lib/process/system-cas.ts';
 import type { TracingConfig } from '../config/config.ts';
 import type { AnyCall, FinishObserver } from '../rpc/grpc/types.ts';
-import { FLUSH_MS_MAX } from './limits.ts';
+
+/**
+ * Timeout for flushing traces at shutdown. An unresponsive collector must not delay a rolling
+ * update, and a healthy one takes milliseconds.
+ */
+const FLUSH_MS_MAX = 2_000;
 
 export interface Tracing {
   /** Must be called for every finished call. */

@@ -2,7 +2,12 @@
 // server/etcdserver/api/v2store/event_history.go.
 
 import { changeIndex, type V2Event } from './event.ts';
-import { HISTORY_BYTES_MAX, HISTORY_EVENTS_MAX } from './limits.ts';
+
+/** Same as etcd. Clients expect that older events may be unavailable. */
+export const HISTORY_EVENTS_MAX = 1000;
+
+/** Values of past events stay in memory; a thousand big ones would take a gigabyte. */
+const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
 
 export class EventHistory {
   /** Indexes are consecutive. Events before `#first` have been evicted. */

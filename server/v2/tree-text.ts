@@ -1,7 +1,12 @@
 // Serializes a tree of nodes in chunks, because it may be too large for one event loop turn.
 
 import type { Picture } from './event.ts';
-import { SLICE_NODES, SORT_RUN_NODES } from './limits.ts';
+
+/** Nodes serialized or read before yielding, at about 1 us each. */
+const SLICE_NODES = 5000;
+
+/** Names sorted or merged in one go: 2 ms. */
+const SORT_RUN_NODES = 5000;
 
 /** The text written before and after a node's children. */
 export interface NodeText {

@@ -4,7 +4,7 @@
 
 import { isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { PEER_URLS_MAX } from '../../server/member/components/limits.ts';
+import { PEER_URLS_MAX } from '../../server/member/components/cluster-changes.ts';
 import { lastLines } from '../support/attempt.ts';
 import { HEALTH_INTERVAL_MS, HEALTH_WAIT_MS, TestCluster } from '../support/cluster.ts';
 import type { Kind, TestMember } from '../support/cluster-member.ts';

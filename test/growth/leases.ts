@@ -1,8 +1,7 @@
 // The axes of leases, on a lessor with stepped time.
 import { expect, vi } from 'vitest';
 import { LeaseTable } from '../../server/lease/lease.ts';
-import { Lessor } from '../../server/lease/lessor.ts';
-import { CHECKPOINT_INTERVAL_MS } from '../../server/lease/limits.ts';
+import { CHECKPOINT_INTERVAL_MS, Lessor } from '../../server/lease/lessor.ts';
 import { LeaseAccess } from '../../server/node/lease/lease-access.ts';
 import { LeaseClock } from '../../server/node/lease/lease-clock.ts';
 import { LeaseKeeper } from '../../server/node/lease/lease-keeper.ts';

@@ -4,11 +4,9 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import { encodeLeaseGrantRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
 import { decodeCommand } from '../../server/apply/command.ts';
-import {
-  LEASE_EXPIRY_INTERVAL_MS,
-  LEASE_GRACE_MS_MAX,
-  LEASE_PAUSE_WRITES_MS_MAX,
-} from '../../server/node/limits.ts';
+import { LEASE_GRACE_MS_MAX } from '../../server/node/lease/lease-clock.ts';
+import { LEASE_EXPIRY_INTERVAL_MS } from '../../server/node/lease/lease-keeper.ts';
+import { LEASE_PAUSE_WRITES_MS_MAX } from '../../server/node/stall-guard.ts';
 import type { Clients } from './client.ts';
 import type { Machine } from './sim-machine.ts';
 import { electionTimeoutMs, type SimProcess } from './sim-process.ts';

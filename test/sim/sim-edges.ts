@@ -4,7 +4,6 @@
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { createMessage, MessageType } from '../../lib/proto/gen/raft.ts';
 import { RenewalTimeout } from '../../server/cluster/transport/renewal-timeout.ts';
-import { LEADER_QUESTION_MS } from '../../server/member/components/limits.ts';
 import type { RepairPeers } from '../../server/member/parts/disk-ports.ts';
 import type {
   EdgeContext,
@@ -14,6 +13,7 @@ import type {
 } from '../../server/member/parts/member-edges.ts';
 import { timeOf } from '../../server/member/parts/member-host.ts';
 import type { MemberParts } from '../../server/member/parts/member-parts.ts';
+import { LEADER_QUESTION_MS } from '../../server/member/peers/leader-links.ts';
 import { KvReader } from '../../server/node/read/kv-reader.ts';
 import { SlowRequests } from '../../server/node/slow-requests.ts';
 import type { ProcessParts, SimProcess } from './sim-process.ts';

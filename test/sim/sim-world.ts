@@ -8,7 +8,7 @@ import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import { bootstrapLog, initialCluster } from '../../server/cluster/bootstrap.ts';
-import { LEADER_QUESTION_MS } from '../../server/member/components/limits.ts';
+import { LEADER_QUESTION_MS } from '../../server/member/peers/leader-links.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import { type Entry, EntryType, type Message, type SoftState } from '../../server/raft/types.ts';
 import { EventQueue } from './event-queue.ts';

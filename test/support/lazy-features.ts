@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { EtcdClient } from '../../client/client.ts';
-import { THREAD_WORK_BYTES_MIN } from '../../server/storage/rocks/limits.ts';
+import { THREAD_WORK_BYTES_MIN } from '../../server/storage/rocks/bulk/store-thread.ts';
 import { checkEncryptedAzure } from './encrypted-azure.ts';
 import { freePorts } from './free-ports.ts';
 import { type MemberOptions, MemberProcess } from './member-process.ts';

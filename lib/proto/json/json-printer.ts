@@ -5,7 +5,9 @@
 import { Reader } from '../reader.ts';
 import { encodeBase64 } from './base64.ts';
 import type { JsonField, JsonMessage } from './descriptor.ts';
-import { PRINTED_CHARS_AT_ONCE } from './limits.ts';
+
+/** A response is printed in chunks of about this many characters, one per turn, taking 1 ms. */
+export const PRINTED_CHARS_AT_ONCE: number = 256 * 1024;
 
 /** A message, or a list in one, that is being printed. */
 interface Level {

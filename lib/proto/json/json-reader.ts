@@ -10,17 +10,32 @@ import { sizeUint32, writeId, writeInt64, writeUint32 } from '../writer.ts';
 import { decodeAnyBase64, decodeBase64 } from './base64.ts';
 import type { JsonField, JsonMessage } from './descriptor.ts';
 import { JsonError } from './json-error.ts';
-import {
-  ESCAPED_NAME_VALUES,
-  JSON_VALUES_MAX,
-  KEPT_BYTES_MAX,
-  NUMBER_CHARS_MAX,
-  QUOTED_CHARS_MAX,
-  SCALAR_BYTES_MAX,
-  START_BYTES,
-} from './limits.ts';
 import { integerOf } from './number.ts';
 import { endOfNumber, endOfString, endOfValue, skipBlanks } from './syntax.ts';
+
+/** Characters of an invalid value that its error quotes. A value may be a megabyte long. */
+const QUOTED_CHARS_MAX = 256;
+
+/**
+ * Fields and list items of one request, at 0.2 us each. Far more than the largest transaction has,
+ * and limits a malicious request to 20 ms.
+ */
+export const JSON_VALUES_MAX = 100_000;
+
+/** A field with an escape in its name costs as much as this many ordinary fields. */
+const ESCAPED_NAME_VALUES = 8;
+
+/** A tag (5 bytes) followed by the longest number or length (10), rounded up. */
+const SCALAR_BYTES_MAX = 16;
+
+/** The first buffer for a message, which most requests fit into. */
+const START_BYTES = 4096;
+
+/** Larger buffers are not reused, or one request could pin 2 MB permanently. */
+const KEPT_BYTES_MAX = 256 * 1024;
+
+/** Characters of a number in any notation. Longer ones are mostly zeros, or malicious. */
+const NUMBER_CHARS_MAX = 1000;
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;

@@ -1,6 +1,7 @@
 // Parses JSON integers, which may be numbers or strings and use any notation.
 
-import { DIGITS_MAX } from './limits.ts';
+/** Digits of the largest 64-bit number. */
+const DIGITS_MAX = 20;
 
 /**
  * The integer value of a valid JSON number; undefined if it has a fraction or too many digits for

@@ -3,7 +3,9 @@
 // every body in etcd's gateway first.
 
 import { JsonError } from './json-error.ts';
-import { JSON_DEPTH_MAX } from './limits.ts';
+
+/** Nesting depth of objects and arrays. Go: encoding/json/scanner.go maxNestingDepth. */
+export const JSON_DEPTH_MAX = 10_000;
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;

@@ -9,12 +9,20 @@
 // A slowly arriving log is not throttled. Total pause time is bounded, so the learner catches up
 // even if writes exceed its paced rate. This class only decides; the stream reader pauses.
 
-import {
-  CATCH_UP_FILL_MS_MAX,
-  CATCH_UP_PAUSE_MS_MAX,
-  CATCH_UP_PAUSES_MS_MAX,
-  CATCH_UP_SLICE_BYTES,
-} from './limits.ts';
+/**
+ * A learner that is catching up pauses after this many bytes: a few milliseconds of work, which
+ * bounds the delay for writers.
+ */
+export const CATCH_UP_SLICE_BYTES: number = 512 * 1024;
+
+/** A slice that takes longer to arrive (under 5 MB/s) needs no throttling. */
+export const CATCH_UP_FILL_MS_MAX = 100;
+
+/** The longest pause, so that pacing does not prolong a join too much on a slow machine. */
+export const CATCH_UP_PAUSE_MS_MAX = 50;
+
+/** Total pause time per stream. A join takes at most this much longer. */
+export const CATCH_UP_PAUSES_MS_MAX = 60_000;
 
 export class CatchUpPace {
   #sliceBytes = 0;

@@ -11,12 +11,21 @@ import { encodeLeaseInternalRequest } from '../../../lib/proto/gen/lease.ts';
 import { formatId, type Member, maybeParseId, parseMembers } from '../member.ts';
 import type { Lineage } from '../restored-founders.ts';
 import { decodeLeaseTimes } from './lease-times.ts';
-import { ANSWER_BYTES_MAX, CLUSTER_QUESTION_MS, SLOW_ANSWER_MS } from './limits.ts';
+import { CLUSTER_QUESTION_MS } from './limits.ts';
 import { PROMOTE_PREFIX } from './member-routes.ts';
 import type { PeerConnector } from './peer-connector.ts';
 import { headerText } from './peer-headers.ts';
 import { answerText, askPeer, type PeerAnswer } from './peer-request.ts';
 import type { LeaseTimes, PeerHashKv, ServerVersions } from './types.ts';
+
+/**
+ * Maximum response to those requests, such as a member list or a lease's keys. etcd:
+ * lease/leasehttp/http.go maxLeaseHTTPResponseSize.
+ */
+const ANSWER_BYTES_MAX = 100 * 1024 * 1024;
+
+/** A member that has not answered such a query by then is no reason to wait with the others. */
+const SLOW_ANSWER_MS = 2_000;
 
 export interface Asker {
   readonly connector: PeerConnector;

@@ -8,8 +8,13 @@ import { sizeEntry, writeEntry } from '../../../lib/proto/gen/raft.ts';
 import { writeUint64 } from '../../../lib/proto/writer.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { FrameOutput } from './frame-output.ts';
-import { INSERTED_DATA_BYTES } from './limits.ts';
 import { writeUint64Be } from './message-codec.ts';
+
+/**
+ * Entry data of this size is sent without copying. An extra buffer in a write costs about as much
+ * as copying 10 kB, and a copy this large needs its own allocation.
+ */
+export const INSERTED_DATA_BYTES: number = 16 * 1024;
 
 const LENGTH_BYTES = 8;
 

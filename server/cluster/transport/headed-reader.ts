@@ -3,8 +3,10 @@
 
 import { concatBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { hasPrefix } from '../../../lib/base/has-prefix.ts';
-import { HEADS_REMEMBERED_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
+
+/** Parsed HTTP heads cached per connection. They differ only in length or date. */
+const HEADS_REMEMBERED_MAX = 4;
 
 /** The fields required of a parsed head. */
 export interface Head {

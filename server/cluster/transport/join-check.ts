@@ -10,8 +10,11 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { compareVersions, maybeParseVersion, type Version } from '../../../lib/base/version.ts';
 import { sleep } from '../../../lib/process/real-timers.ts';
 import { compareMembers, formatId, type Member } from '../member.ts';
-import { RESOLVE_RETRY_MS, RESOLVE_TIMEOUT_MS } from './limits.ts';
 import type { ServerVersions } from './types.ts';
+
+/** Timeout for resolving host names when comparing peer URLs. etcd: membership/cluster.go. */
+const RESOLVE_TIMEOUT_MS = 30_000;
+const RESOLVE_RETRY_MS = 1_000;
 
 /** The member must not join; the text is etcd's. */
 export class JoinError extends Error {

@@ -12,7 +12,7 @@ import {
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import { type Head, HeadedReader } from './headed-reader.ts';
 import { leaseProblem } from './lease-problem.ts';
-import { RENEWALS_ANSWERING_MAX, REQUEST_HEAD_BYTES_MAX, SERVER_KEEP_ALIVE_MS } from './limits.ts';
+import { REQUEST_HEAD_BYTES_MAX, SERVER_KEEP_ALIVE_MS } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 import {
   maybeRenewalHead,
@@ -21,6 +21,9 @@ import {
   renewedHead,
 } from './renewal-heads.ts';
 import type { PeerNodePort } from './types.ts';
+
+/** Pending renewals per connection before reading pauses: one turn's worth from a busy follower. */
+const RENEWALS_ANSWERING_MAX = 4096;
 
 type Renewer = Pick<PeerNodePort, 'renewLease'>;
 

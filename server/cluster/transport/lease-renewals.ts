@@ -4,12 +4,15 @@
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
-import { RENEWAL_CONNECTIONS_MAX, RENEWALS_WAITING_MAX } from './limits.ts';
+import { RENEWAL_CONNECTIONS_MAX } from './limits.ts';
 import { hostOf, type PeerConnector } from './peer-connector.ts';
 import { type Renewal, RenewalConnection } from './renewal-connection.ts';
 import { RenewalTimeout } from './renewal-timeout.ts';
 import type { Done } from './types.ts';
 import { UrlPicker } from './url-picker.ts';
+
+/** Renewals queued for a connection. Clients retry rejected ones. */
+const RENEWALS_WAITING_MAX = 65_536;
 
 export interface RenewalTarget {
   /** All of the leader's URLs. */

@@ -11,8 +11,10 @@ import {
 import { Reader } from '../../../lib/proto/reader.ts';
 import { noteRowsSize, sizeRows } from '../../../lib/proto/row-bytes.ts';
 import { sizeUint32, writeBytes, writeUint32 } from '../../../lib/proto/writer.ts';
-import { LEASE_KEYS_PER_TURN } from './limits.ts';
 import type { LeaseTimes } from './types.ts';
+
+/** Keys of a lease that are encoded or decoded in one turn: about a millisecond. */
+export const LEASE_KEYS_PER_TURN = 5000;
 
 const RESPONSE_TAG = 0x0a;
 const KEY_TAG = 0x2a;

@@ -7,9 +7,15 @@ import { isIP, connect as netConnect, type Socket, type TcpSocketConnectOpts } f
 import { type ConnectionOptions, connect as tlsConnect } from 'node:tls';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
-import { IDLE_CONNECTION_MS, IDLE_CONNECTIONS_MAX, PEER_PROBE_AFTER_MS } from './limits.ts';
+import { IDLE_CONNECTION_MS } from './limits.ts';
 import { lookupWithBackoff } from './peer-lookup.ts';
 import type { PeerTls } from './types.ts';
+
+/** Idle connections per peer, for the pipeline, snapshots and the prober. */
+const IDLE_CONNECTIONS_MAX = 8;
+
+/** Silence after which TCP probes a connection to a peer, which may be dead. Go: 15 s too. */
+const PEER_PROBE_AFTER_MS = 15_000;
 
 export interface PeerRequest {
   /** A peer URL, without a path. */

@@ -4,7 +4,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { AssertionError } from '../../../lib/base/assert.ts';
 import { answerError } from './http-exchange.ts';
-import { SERVER_HEADERS_TIMEOUT_MS, SERVER_KEEP_ALIVE_MS } from './limits.ts';
+import { SERVER_KEEP_ALIVE_MS } from './limits.ts';
 import { MemberRoutes, PROMOTE_PREFIX, STATUS_PATH } from './member-routes.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { serveMessage, serveStream } from './raft-routes.ts';
@@ -14,6 +14,12 @@ import { STORE_COPY_PATH, serveStoreCopy } from './store-copy.ts';
 import { STREAM_PREFIX } from './stream-kind.ts';
 import { serveTokens, TOKENS_PATH, type TokenAnswer } from './token-route.ts';
 import type { PeerNodePort } from './types.ts';
+
+/**
+ * Timeout for request headers. Bodies have no overall limit, because a snapshot can take
+ * arbitrarily long.
+ */
+const SERVER_HEADERS_TIMEOUT_MS = 10_000;
 
 export interface PeerHandlerDeps {
   readonly transport: PeerTransport;

@@ -12,7 +12,7 @@ import { parsePeerUrls } from '../peer-urls.ts';
 import { EntryBlocks } from './entry-blocks.ts';
 import { Inbox } from './inbox.ts';
 import { LeaseRenewals } from './lease-renewals.ts';
-import { DEFAULT_TIMING, LOOKUP_FAILING_MS, REMOTES_MAX } from './limits.ts';
+import { DEFAULT_TIMING, LOOKUP_FAILING_MS } from './limits.ts';
 import { NO_MEMBER } from './message-codec.ts';
 import { messageName } from './message-name.ts';
 import { Peer } from './peer.ts';
@@ -26,6 +26,12 @@ import type { StreamKind } from './stream-kind.ts';
 import { type PeerMetrics, TransportMetrics } from './transport-metrics.ts';
 import type { PeerTransportOptions, SnapshotPort } from './types.ts';
 import { UrlPicker } from './url-picker.ts';
+
+/**
+ * Tracked senders that are not yet members. etcd has no limit, but clusters are small and anyone
+ * with the cluster id could exhaust memory.
+ */
+const REMOTES_MAX = 64;
 
 /** A sender that is not yet a member. It gets responses by POST. */
 interface Remote {

@@ -5,12 +5,19 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { encodeMessage } from '../../../lib/proto/gen/raft.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
-import { PIPELINE_QUEUE_MAX, PIPELINE_WORKERS, POST_ANSWER_BYTES_MAX } from './limits.ts';
+import { POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { MessageQueue } from './message-queue.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
 import { askPeer } from './peer-request.ts';
 import { checkPostAnswer, MemberRemovedError } from './post-answer.ts';
+
+/**
+ * Messages that wait for POSTs of one peer, and how many POSTs run at once. etcd:
+ * rafthttp/pipeline.go.
+ */
+const PIPELINE_QUEUE_MAX = 64;
+const PIPELINE_WORKERS = 4;
 
 export class Pipeline {
   readonly #peer: PeerContext;

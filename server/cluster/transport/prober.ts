@@ -12,14 +12,24 @@ import {
   setTimeout,
 } from '../../../lib/process/real-timers.ts';
 import { formatId } from '../member.ts';
-import {
-  CLOCK_DRIFT_WARN_MS,
-  POST_ANSWER_BYTES_MAX,
-  PROBES_PER_CONNECTION,
-  ROUND_TRIP_WEIGHT,
-} from './limits.ts';
+import { POST_ANSWER_BYTES_MAX } from './limits.ts';
 import type { PeerContext } from './peer-context.ts';
 import { askPeer } from './peer-request.ts';
+
+/**
+ * Clock drift above this can affect lease times and certificate validity. etcd:
+ * rafthttp/probing_status.go.
+ */
+const CLOCK_DRIFT_WARN_MS = 1_000;
+
+/**
+ * With TLS, the prober closes its connection after this many probes, so each peer sees a handshake
+ * every two minutes. Each costs the two members about 14 ms, which an idle cluster would notice.
+ */
+const PROBES_PER_CONNECTION = 30;
+
+/** Weight of the newest round trip in the mean. etcd: the prober's TCP-like smoothing. */
+const ROUND_TRIP_WEIGHT = 0.125;
 
 const ROUND_TRIPPER_NAME = 'ROUND_TRIPPER_RAFT_MESSAGE';
 

@@ -6,11 +6,20 @@ import type { Message } from '../../raft/types.ts';
 import { formatId, maybeParseId } from '../member.ts';
 import { allowsMethod, answer, answerError, answerJsonError, readBody } from './http-exchange.ts';
 import type { InboxOutcome } from './inbox.ts';
-import { HEADER_URLS_MAX, PIPELINE_BODY_BYTES_MAX } from './limits.ts';
 import { decodePeerMessage } from './message-codec.ts';
 import { headerProblem, headerText } from './peer-headers.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
+
+/**
+ * Largest body of POST /raft: messages that would also go over a stream. etcd sets no limit; a body
+ * is held in memory whole, so this is what etcd recommends as largest request, with room for many
+ * entries.
+ */
+const PIPELINE_BODY_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Peer URLs taken from one X-PeerURLs header. */
+const HEADER_URLS_MAX = 32;
 
 /** Responds and returns false if the version or cluster ID is wrong, or Raft is suspended. */
 export function isCompatible(

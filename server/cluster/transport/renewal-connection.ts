@@ -16,16 +16,14 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import { HeadedReader } from './headed-reader.ts';
-import {
-  IDLE_CONNECTION_MS,
-  RENEWAL_CHECK_MS,
-  RENEWALS_PER_CONNECTION,
-  REQUEST_HEAD_BYTES_MAX,
-} from './limits.ts';
+import { IDLE_CONNECTION_MS, RENEWALS_PER_CONNECTION, REQUEST_HEAD_BYTES_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { type AnswerHead, parseAnswerHead, RenewalRequestHeads } from './renewal-heads.ts';
 import type { RenewalTimeout } from './renewal-timeout.ts';
 import type { Done } from './types.ts';
+
+/** How often a renewal connection is checked for idleness or an unresponsive leader. */
+export const RENEWAL_CHECK_MS = 250;
 
 /** A pending renewal. */
 export interface Renewal {

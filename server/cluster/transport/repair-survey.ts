@@ -5,10 +5,13 @@ import { parseJson, readObject } from '../../../lib/base/json.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Member } from '../member.ts';
 import { fetchMembers } from './cluster-queries.ts';
-import { POST_ANSWER_BYTES_MAX, SURVEY_TIMEOUT_MS } from './limits.ts';
+import { POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { STATUS_PATH } from './member-routes.ts';
 import type { PeerConnector } from './peer-connector.ts';
 import { askPeer } from './peer-request.ts';
+
+/** How long a member waits for a peer's status. */
+const SURVEY_TIMEOUT_MS = 2000;
 
 /** Rejects if nothing answers there, or a member of another cluster. */
 export async function membersAt(

@@ -1,12 +1,21 @@
 // Decides whether a snapshot that has run out of space is worth another attempt. The first is never
 // refused, because the member may store the snapshot in less space than the leader announces.
 
-import {
-  SNAPSHOT_GAIN_FRACTION,
-  SNAPSHOT_RETRY_GROWTH,
-  SNAPSHOT_RETRY_MS,
-  SNAPSHOT_REVIEW_MS,
-} from './limits.ts';
+/** The gain in free space after which a snapshot that ran out of it is worth another attempt. */
+const SNAPSHOT_GAIN_FRACTION = 1 / 16;
+
+/**
+ * The first pause after such an attempt, and its growth with each further one. Another program may
+ * have filled the disk only for a moment, after which no more is free than before.
+ */
+const SNAPSHOT_RETRY_MS = 10_000;
+const SNAPSHOT_RETRY_GROWTH = 3;
+
+/**
+ * A snapshot that was refused for this long is tried. Its size is only an estimate, and free bytes
+ * do not show inodes or a quota.
+ */
+const SNAPSHOT_REVIEW_MS = 60_000;
 
 /** What the sender announces, and what the receiver has free. */
 export interface SnapshotSizes {

@@ -10,7 +10,6 @@ import type { Message, SnapshotMetadata } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { ChunkQueue } from './chunk-queue.ts';
 import { allowsMethod, answer, answerError, bodyChunks } from './http-exchange.ts';
-import { SNAPSHOT_MESSAGE_BYTES_MAX, SNAPSHOTS_ARRIVING_MAX } from './limits.ts';
 import { MessageDecoder } from './message-codec.ts';
 import { messageName } from './message-name.ts';
 import type { PeerTransport } from './peer-transport.ts';
@@ -23,6 +22,15 @@ import {
   NO_ROOM_STATUS,
 } from './snapshot-offer.ts';
 import { isOutOfSpace, SnapshotRoom, type SnapshotSizes } from './snapshot-room.ts';
+
+/**
+ * Databases arriving at once: each takes a file of the size of the database. One leader sends one;
+ * a new one may begin before the old leader's has failed.
+ */
+const SNAPSHOTS_ARRIVING_MAX = 4;
+
+/** Largest message in front of a database. etcd: rafthttp/http.go snapshotLimitByte. */
+const SNAPSHOT_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** POST /raft/snapshot. */
 export class SnapshotRoute {

@@ -8,12 +8,7 @@ import { resultOf } from '../../../lib/base/result-of.ts';
 import { clearTimeout, nextTurn, setTimeout, sleep } from '../../../lib/process/real-timers.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
-import {
-  POST_ANSWER_BYTES_MAX,
-  SNAPSHOT_PAUSE_BYTES,
-  SNAPSHOT_SAVED_BYTES,
-  SNAPSHOTS_IN_FLIGHT_MAX,
-} from './limits.ts';
+import { POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { encodeFrame } from './message-codec.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
@@ -27,6 +22,15 @@ import {
 } from './snapshot-offer.ts';
 import { isOutOfSpace } from './snapshot-room.ts';
 import type { OutgoingSnapshot, SnapshotPort } from './types.ts';
+
+/** Outgoing snapshots in flight across all peers. etcd: etcdserver/raft.go maxInFlightMsgSnap. */
+const SNAPSHOTS_IN_FLIGHT_MAX = 16;
+
+/** A snapshot sender yields to the event loop after this many bytes, a few milliseconds of work. */
+const SNAPSHOT_PAUSE_BYTES = 1024 * 1024;
+
+/** The receiver gets `snapshotSaveMs` for every so many bytes, which may expand tenfold. */
+const SNAPSHOT_SAVED_BYTES = 2 * 1024 * 1024 * 1024;
 
 interface SnapshotForm {
   readonly asFiles: boolean;

@@ -18,7 +18,7 @@ import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { CatchUpPace } from './catch-up-pace.ts';
 import { ChunkQueue } from './chunk-queue.ts';
-import { CATCH_UP_SETTLE_MS_MAX, POST_ANSWER_BYTES_MAX } from './limits.ts';
+import { POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { isLinkHeartbeat, MessageDecoder, type StreamDecoder } from './message-codec.ts';
 import { MsgAppDecoder } from './msgapp-codec.ts';
 import type { PeerContext } from './peer-context.ts';
@@ -32,6 +32,11 @@ import {
 import { hasStreams } from './peer-versions.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { STREAM_NAMES, STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
+
+/**
+ * Timeout for a slice's acknowledgement, which never comes if Raft did not expect those entries.
+ */
+const CATCH_UP_SETTLE_MS_MAX = 1_000;
 
 /** How a stream ended. */
 interface Ending {

@@ -21,12 +21,23 @@ import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { allocateChunk, LINE_END_BYTES } from './chunk.ts';
 import { FrameOutput, type FrameSize } from './frame-output.ts';
-import { STREAM_QUEUE_MAX, WRITE_BYTES_MAX } from './limits.ts';
 import { LINK_HEARTBEAT, MessageEncoder, type StreamEncoder } from './message-codec.ts';
 import { MessageQueue } from './message-queue.ts';
 import { MsgAppEncoder } from './msgapp-codec.ts';
 import type { PeerContext } from './peer-context.ts';
 import { STREAM_NAMES, type StreamKind } from './stream-kind.ts';
+
+/**
+ * Messages that wait for one stream. etcd: rafthttp/stream.go streamBufSize; enough for one second
+ * of replication.
+ */
+const STREAM_QUEUE_MAX = 4096;
+
+/**
+ * One write to a stream takes messages until it has this many bytes: large enough to make the cost
+ * of a write vanish, small enough to pass within the write deadline on a slow line.
+ */
+const WRITE_BYTES_MAX = 1024 * 1024;
 
 export class StreamWriter {
   readonly #peer: PeerContext;

@@ -5,10 +5,15 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import { formatId } from '../member.ts';
 import { allowsMethod, answer, answerError } from './http-exchange.ts';
-import { TOKENS_ANSWER_BYTES_MAX, TOKENS_QUESTION_MS } from './limits.ts';
 import type { PeerConnector } from './peer-connector.ts';
 import { CLUSTER_ID_MISMATCH, headerText } from './peer-headers.ts';
 import { askPeer } from './peer-request.ts';
+
+/** A table of 200,000 tokens has 7 MB; the rest is for the names of users. */
+const TOKENS_ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Enough for the largest table on a slow link. */
+const TOKENS_QUESTION_MS = 10_000;
 
 export const TOKENS_PATH = '/etcd-ts/tokens';
 

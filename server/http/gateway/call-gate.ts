@@ -2,7 +2,9 @@
 // --max-concurrent-streams. etcd's gateway has the same limit on its single connection.
 
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
-import { WAITING_CALLS_MAX } from './limits.ts';
+
+/** Maximum queued calls. Each retains its body. */
+const WAITING_CALLS_MAX = 1000;
 
 /** Logins take no slot: root has to log in first, and the password queue already limits them. */
 export const LOGIN_OWNER = 'login';

@@ -14,9 +14,11 @@ import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { CallGate, WaitingCall } from './call-gate.ts';
 import { metadataOf, peerOf, timeoutMsOf } from './call-request.ts';
 import { type ErrorForm, JSON_HEADERS } from './errors.ts';
-import { TIMER_MS_MAX } from './limits.ts';
 import type { GatewayRoute } from './routes.ts';
 import type { GatewayCall, GatewayPorts } from './types.ts';
+
+/** The longest timer. Node.js fires a longer one at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** A shorter timeout has already expired when the call starts. */
 const TIMEOUT_MS_MIN = 1;

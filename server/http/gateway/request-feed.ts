@@ -7,9 +7,11 @@ import { JsonError } from '../../../lib/proto/json/json-error.ts';
 import type { JsonReader } from '../../../lib/proto/json/json-reader.ts';
 import { skipBlanks } from '../../../lib/proto/json/syntax.ts';
 import type { HttpBodyParts, HttpPartListener } from '../types.ts';
-import { MESSAGES_PER_TURN } from './limits.ts';
 import { withPrefix } from './message-prefix.ts';
 import type { GatewayCall } from './types.ts';
+
+/** Messages of one body delivered per event loop turn. Each takes a few microseconds. */
+const MESSAGES_PER_TURN = 500;
 
 export interface FeedOptions {
   readonly reader: JsonReader;

@@ -5,9 +5,14 @@ import { cleanPath } from '../../../lib/base/clean-path.ts';
 import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
 import { refuse, V2Code, type V2CodeNumber, type V2Refusal } from '../../v2/errors.ts';
 import { KEYS_PREFIX } from '../../v2/event-json.ts';
-import { KEY_BYTES_MAX, KEY_DEPTH_MAX } from '../../v2/limits.ts';
 import type { HttpRequest } from '../types.ts';
 import { Form, FormError } from './form.ts';
+
+/** Longer keys slow down every lookup. etcd is limited only by the URL length. */
+export const KEY_BYTES_MAX = 4096;
+
+/** Directories above a key. */
+export const KEY_DEPTH_MAX = 128;
 
 export const KEYS_PATH = '/v2/keys';
 

@@ -9,19 +9,32 @@ import type { Caller } from '../../node/propose/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
 import { isCreation, type V2Event } from '../../v2/event.ts';
 import { eventJson } from '../../v2/event-json.ts';
-import { SHARED_WRITES_MAX, WAITING_WRITES_MAX, WATCHERS_MAX } from '../../v2/limits.ts';
 import type { V2Outcome } from '../../v2/store.ts';
 import { CallGate } from '../gateway/call-gate.ts';
 import type { Respond } from '../responses.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { V2Access } from './access.ts';
 import { KEYS_PATH, type KeyRequest, readKeyRequest } from './key-request.ts';
-import { SLICE_MS } from './limits.ts';
 import type { V2Ports } from './ports.ts';
 import { quorumRead, raftRefusal, writeThroughLog } from './requests.ts';
 import { notAllowed, refusalResponse } from './responses.ts';
 import { textBody } from './sliced-body.ts';
 import { WatchBody } from './watch-body.ts';
+
+/** Watches per member. Each holds a connection and about 2 KB. */
+export const WATCHERS_MAX = 10_000;
+
+/**
+ * Concurrent v2 writes when authentication is enabled. Together with the users' writes, this stays
+ * below the lag at which all writes are rejected.
+ */
+export const SHARED_WRITES_MAX = 512;
+
+/** Writes queued for one of those slots. */
+export const WAITING_WRITES_MAX = 4096;
+
+/** Time spent serializing long responses per turn. The rest continues in the next turn. */
+const SLICE_MS = 5;
 
 const METHODS = ['HEAD', 'GET', 'PUT', 'POST', 'DELETE'];
 

@@ -6,9 +6,14 @@ import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../../apply/result.ts';
 import type { Caller } from '../../node/propose/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
-import { IMAGE_BYTES_MAX } from '../../v2/limits.ts';
 import type { V2Outcome } from '../../v2/store.ts';
 import type { V2Ports } from './ports.ts';
+
+/**
+ * Every Raft snapshot contains the whole store as JSON, and is limited to 64 MiB between members.
+ * At 200 or more bytes per key this allows at most 160,000 keys, which take 20 ms to copy.
+ */
+const IMAGE_BYTES_MAX = 32 * 1024 * 1024;
 
 export function writeThroughLog(
   { proposer, store }: Pick<V2Ports, 'proposer' | 'store'>,

@@ -2,7 +2,9 @@
 
 import type { LongJob, LongWork } from '../../../lib/process/long-work.ts';
 import type { HttpResponse, HttpSink, HttpStreamBody } from '../types.ts';
-import { STEP_CHARACTERS } from './limits.ts';
+
+/** The text that is serialized between two clock checks: about 0.3 ms. */
+const STEP_CHARACTERS = 64 * 1024;
 
 /** Returns a string if the response is short, and a streaming body otherwise. */
 export function textBody(pieces: Iterator<string>, work: LongWork): HttpResponse['body'] {

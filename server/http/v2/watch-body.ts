@@ -6,7 +6,9 @@ import type { V2Event } from '../../v2/event.ts';
 import { eventJson } from '../../v2/event-json.ts';
 import type { WatchListener } from '../../v2/watchers.ts';
 import type { HttpSink, HttpStreamBody } from '../types.ts';
-import { WAITING_EVENTS_MAX } from './limits.ts';
+
+/** Events buffered for a slow client before its stream is closed. Same as etcd. */
+export const WAITING_EVENTS_MAX = 100;
 
 export class WatchBody implements HttpStreamBody, WatchListener {
   readonly #isStream: boolean;

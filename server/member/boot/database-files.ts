@@ -15,8 +15,10 @@ import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { SnapshotExports } from '../../storage/snapshot-export.ts';
-import { RECEIVED_POLL_MS } from '../components/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
+
+/** How often to check whether the log has overtaken a received snapshot. */
+const RECEIVED_POLL_MS = 10_000;
 
 export function databaseFiles(
   store: RocksBackend,

@@ -18,15 +18,19 @@ import { BACKGROUND_SLICE_MS } from '../../node/limits.ts';
 import { type Message, MessageType } from '../../raft/types.ts';
 import { parseImage } from '../../v2/image-reader.ts';
 import { imageText } from '../../v2/image-text.ts';
-import { EXPIRED_KEYS_MAX } from '../../v2/limits.ts';
 import { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
-import { V2_EXPIRY_INTERVAL_MS } from '../components/limits.ts';
 import { createRaftMembership } from '../components/raft-membership.ts';
 import type { MemberHost } from '../parts/member-host.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import { replay } from './adopt-membership.ts';
+
+/** Keys that one SYNC may expire, at about 5 us each. The leader proposes the next immediately. */
+const EXPIRED_KEYS_MAX = 2000;
+
+/** How often the leader checks for expired v2 keys, as in etcd. */
+const V2_EXPIRY_INTERVAL_MS = 500;
 
 type AppliedLog = Pick<MemberStorage, 'snapshotData' | 'snapshotIndex' | 'metadata' | 'log'> & {
   readonly position: { readonly index: number };

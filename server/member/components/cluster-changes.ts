@@ -22,7 +22,16 @@ import type { Caller } from '../../node/propose/proposals.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import { type ConfChange, ConfChangeType } from '../../raft/types.ts';
 import type { ClusterPort } from '../../rpc/cluster-service.ts';
-import { HEALTH_INTERVAL_MS, PEER_URL_LENGTH_MAX, PEER_URLS_MAX } from './limits.ts';
+
+/** etcd: HealthInterval. A connection younger than this says nothing about the peer's health. */
+const HEALTH_INTERVAL_MS = 5000;
+
+/**
+ * Limits on the number and length of a member's peer URLs, which every membership change and
+ * snapshot processes. A host name has at most 253 characters and a socket path 108.
+ */
+export const PEER_URLS_MAX = 64;
+const PEER_URL_LENGTH_MAX = 1024;
 
 /**
  * etcd: readyPercentThreshold. The share of the leader's log a learner must have before it may

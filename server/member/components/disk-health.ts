@@ -10,7 +10,9 @@ import type { StallGuard } from '../../node/stall-guard.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { DiskPort } from '../../rpc/disk-service.ts';
 import type { Scrubber } from '../../storage/scrub/scrubber.ts';
-import { COUNTED_STALL_MS_MIN } from './limits.ts';
+
+/** Shorter stalls are slow syncs, which their histogram shows. They must not add up to an alert. */
+const COUNTED_STALL_MS_MIN = 5000;
 
 export const DAMAGED = 'etcdserver: the store is damaged';
 

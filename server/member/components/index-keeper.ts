@@ -14,18 +14,46 @@ import type { MvccStore } from '../../mvcc/store.ts';
 import { StoreFatalError } from '../../storage/rocks/errors.ts';
 import type { PendingCheckpoint } from '../../storage/rocks/generations/live-checkpoint.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
-import {
-  CHECKPOINT_AT_STOP_MS_MAX,
-  CHECKPOINT_AT_STOP_WITHIN_MS,
-  CHECKPOINT_BUSY_FACTOR,
-  CHECKPOINT_PAUSE_FACTOR,
-  CHECKPOINT_PAUSE_MS_MIN,
-  CHECKPOINT_POLL_MS,
-  CHECKPOINT_RECORDS_FACTOR,
-  CHECKPOINT_RECORDS_MIN,
-  HASHED_KEYS_PER_TURN,
-  IDLE_REQUESTS_MAX,
-} from './limits.ts';
+
+/** Minimum records for an index checkpoint. A start reads fewer in a third of a second. */
+export const CHECKPOINT_RECORDS_MIN = 100_000;
+
+/**
+ * A new index checkpoint is due when more than 1/N of all records follow the last one. Reading a
+ * record at start takes about eight times as long as checkpointing it, so this is the break-even
+ * point.
+ */
+const CHECKPOINT_RECORDS_FACTOR = 8;
+
+/** Keys from an index checkpoint that are hashed per turn: about a millisecond. */
+export const HASHED_KEYS_PER_TURN = 2000;
+
+/** How often to check whether an index checkpoint is due. */
+const CHECKPOINT_POLL_MS = 1000;
+
+/**
+ * Index checkpoints use 1/CHECKPOINT_BUSY_FACTOR of a core while running, by pausing after each
+ * slice, and 1/CHECKPOINT_PAUSE_FACTOR overall, by delaying the next one.
+ */
+const CHECKPOINT_BUSY_FACTOR = 25;
+const CHECKPOINT_PAUSE_FACTOR = 50;
+
+/** With at most this many requests between checks, an index checkpoint runs without pauses. */
+const IDLE_REQUESTS_MAX = 100;
+
+/**
+ * A shutdown that has already taken this long skips the index checkpoint. Millions of keys take
+ * seconds, and many supervisors kill a process after ten. Skipping only slows the next start.
+ */
+export const CHECKPOINT_AT_STOP_WITHIN_MS = 3000;
+
+/**
+ * Shutdown abandons an index checkpoint after this long, to finish within two seconds at any size.
+ */
+export const CHECKPOINT_AT_STOP_MS_MAX = 1200;
+
+/** Minimum interval between index checkpoints, because each one syncs the store. */
+const CHECKPOINT_PAUSE_MS_MIN = 10_000;
 
 export interface IndexKeeperDeps {
   readonly store: Pick<MvccStore, 'beginCheckpoint' | 'stats' | 'index' | 'compactRevision'>;

@@ -11,7 +11,10 @@ import { keepToBudget } from '../../../lib/process/memory-tuning.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../config/limits.ts';
 import { memoryVolumeBytes, systemMemoryBytes } from '../../host/memory-limit.ts';
-import { DISK_PER_QUOTA, LOG_DISK_BYTES } from './limits.ts';
+
+/** Worst-case disk use: the store, a copy of it and a snapshot, plus seven WAL segments. */
+const DISK_PER_QUOTA = 3;
+const LOG_DISK_BYTES = 7 * 64_000_000;
 
 const budgets = new WeakMap<ServerConfig, MemoryBudget>();
 

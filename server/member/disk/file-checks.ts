@@ -28,7 +28,10 @@ import {
 import { verifyRecords } from '../../storage/scrub/verify-records.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { StorageFiles } from '../parts/member-storage.ts';
-import { REWRITE_TRIES, REWRITE_WAIT_MS } from './limits.ts';
+
+/** A new raft snapshot takes a few commits; without a quorum the rewrite fails after 10 s. */
+const REWRITE_TRIES = 50;
+const REWRITE_WAIT_MS = 200;
 
 export function scrubbedFiles(
   member: Parts<'storage' | 'node' | 'snapshots'>,

@@ -5,7 +5,9 @@ import { ConfChangeType } from '../../../lib/proto/gen/raft.ts';
 import { formatId, promoteContext } from '../../cluster/member.ts';
 import { readReplacement, writeReplacement } from '../../storage/disk-records.ts';
 import type { Parts } from '../parts/member-parts.ts';
-import { PROMOTION_RETRY_MS } from './limits.ts';
+
+/** How often a replacement asks for its promotion. */
+const PROMOTION_RETRY_MS = 1000;
 
 /** To be called once the member has applied its own first proposal, and so has caught up. */
 export function finishReplacement(

@@ -14,7 +14,9 @@ import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { Wal } from '../../storage/wal/wal.ts';
 import { type FoundLog, findLog } from '../boot/raft-log.ts';
 import type { DataDirectory, RepairPeers } from '../parts/disk-ports.ts';
-import { COPY_REQUEST_TRIES } from './limits.ts';
+
+/** A peer refuses a copy until it has noticed that the member is down, which can take 5 s. */
+const COPY_REQUEST_TRIES = 20;
 
 export interface ClosedStore {
   readonly paths: DataPaths;

@@ -16,7 +16,6 @@ import {
   otherHistoryError,
   plaintextError,
 } from '../../archive/folder-claim.ts';
-import { FIRST_LOOK_MS_MAX, LOOK_MS_MAX, SILENCE_MS_MAX } from '../../archive/limits.ts';
 import { claimName, claimsPath } from '../../archive/names.ts';
 import { readHead } from '../../archive/read-head.ts';
 import type { Head } from '../../archive/records.ts';
@@ -31,6 +30,16 @@ import { withDiscoveredMembers } from '../boot/discovered-members.ts';
 import { isFounding, readHistory, type StoredHistory } from '../boot/stored-history.ts';
 import { readUnusedRestore } from '../boot/unused-restore.ts';
 import { FOUNDING_QUESTION_MS } from '../components/limits.ts';
+
+/**
+ * How long a start waits for a look at the archive, which takes three small requests. A member that
+ * would found an empty cluster waits longer, since no client depends on it yet.
+ */
+const LOOK_MS_MAX = 2_000;
+const FIRST_LOOK_MS_MAX = 5_000;
+
+/** A restore under the old ID waits for two intervals without a head, but systemd for only 90 s. */
+const SILENCE_MS_MAX = 30_000;
 
 /** A member that is about to found a cluster. */
 interface Founder {

@@ -23,8 +23,10 @@ import { MemberRecovery } from '../../cluster/member-recovery.ts';
 import type { PeerHashKv } from '../../cluster/transport/types.ts';
 import type { FeatureGates, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
-import { RECOVERY_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/** How often a diverged member checks whether it has received the leader's data. */
+const RECOVERY_POLL_MS = 1000;
 
 type CheckedMember = Parts<'membership' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
 

@@ -3,7 +3,10 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
-import { ELECTION_POLL_INTERVAL_MS, ELECTION_POLLS_MAX } from '../components/limits.ts';
+
+/** How often, and how many times, a starting member checks whether its peers are connected. */
+const ELECTION_POLL_INTERVAL_MS = 50;
+const ELECTION_POLLS_MAX = 100;
 
 /** Peers that must be connected before the ticks are advanced. */
 const PEERS_MIN = 2;

@@ -5,14 +5,21 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { wait } from '../../../lib/process/scheduler.ts';
 import { announcedPriority, senderOf } from '../../cluster/transport/peer-headers.ts';
 import type { Candidate, TransferReason } from '../../node/duties/successor.ts';
-import {
-  CURRENT_HEARTBEATS,
-  HAND_OVER_MS,
-  HAND_OVER_POLL_MS,
-  HAND_OVER_SURVEY_MS,
-} from '../components/limits.ts';
+import { HAND_OVER_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { PeerSurvey } from '../peers/peer-survey.ts';
+
+/**
+ * How long a stopping leader waits for another member to lead. etcd: TransferLeadership within the
+ * request timeout.
+ */
+const HAND_OVER_MS = 3000;
+
+/** The heartbeats by which a successor may lag and still catch up before a transfer times out. */
+const CURRENT_HEARTBEATS = 5;
+
+/** A stopping leader waits this long for its peers' status: a TLS handshake between regions. */
+const HAND_OVER_SURVEY_MS = 300;
 
 type Member = Parts<'host' | 'membership' | 'raft' | 'node' | 'disk'>;
 type Peers = { readonly survey: PeerSurvey; activeSinceMs(id: bigint): number | undefined };

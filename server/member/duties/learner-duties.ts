@@ -5,8 +5,13 @@ import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { type LearnerDecision, LearnerKeeper } from '../../node/duties/learner-keeper.ts';
-import { LEARNER_POLL_INTERVAL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/**
+ * How often the leader checks its learners. It is cheap, and precise enough for durations in
+ * seconds.
+ */
+const LEARNER_POLL_INTERVAL_MS = 500;
 
 type Member = Parts<'host' | 'config' | 'membership' | 'raft' | 'node' | 'changes'>;
 

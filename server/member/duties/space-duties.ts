@@ -20,17 +20,21 @@ import {
   type SpacePlan,
   type Spare,
 } from '../../node/space/plan-space.ts';
-import {
-  HURRIED_SPACE_LEVEL,
-  HURRIED_SPACE_POLL_MS,
-  IDLE_SPACE_POLL_MS,
-  SPACE_POLL_MS,
-  SPACE_RETRY_MS,
-} from '../components/limits.ts';
+import { SPACE_POLL_MS } from '../components/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
 import type { MemberParts as Member } from '../parts/member-parts.ts';
 import type { PeerAnswer, PeerSurvey } from '../peers/peer-survey.ts';
 import type { HandOver } from './leadership-duties.ts';
+
+/** A shorter interval, and the level below which it applies. A reserve may be only 64 MB. */
+const HURRIED_SPACE_POLL_MS = 25;
+const HURRIED_SPACE_LEVEL = 2.5;
+
+/** Interval between free-space checks without writes, when only other programs fill the disk. */
+const IDLE_SPACE_POLL_MS = 1000;
+
+/** The wait before a failed attempt to free space is repeated, since each one loads the disk. */
+const SPACE_RETRY_MS = 5000;
 
 export interface SpaceHooks {
   readonly logger: Logger;

@@ -25,9 +25,12 @@ import {
   writeRestoreRecord,
 } from '../../storage/disk-records.ts';
 import { isUnstartedRestore } from '../boot/missing-members.ts';
-import { FOUNDING_QUESTION_MS, KEPT_OUT_REPORT_MS } from '../components/limits.ts';
+import { FOUNDING_QUESTION_MS } from '../components/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/** A machine that is kept out of a restored cluster is asked too often to log each answer. */
+const KEPT_OUT_REPORT_MS = 30_000;
 
 type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | 'node' | 'raft'>;
 

@@ -8,10 +8,15 @@ import {
   type PeerTarget,
   promoteViaPeer,
 } from '../../cluster/transport/cluster-queries.ts';
-import { LEADER_QUESTION_MS } from '../components/limits.ts';
 import type { MemberLinks } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { PeerNetwork } from './peer-network.ts';
+
+/**
+ * Timeout of one lease or learner request to the leader. The caller retries within its own
+ * deadline.
+ */
+export const LEADER_QUESTION_MS = 2000;
 
 export function leaderLinks(
   { node, membership, host }: Parts<'node' | 'membership' | 'host'>,

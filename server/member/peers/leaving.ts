@@ -1,8 +1,19 @@
 // Delays the stop of a removed member until the others know of its removal.
 
 import { wait } from '../../../lib/process/scheduler.ts';
-import { REMOVED_GRACE_MS, REMOVED_LEADER_MS_MAX, REMOVED_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/** How long a removed follower serves unless a peer rejects it. etcd: server.go, one second. */
+const REMOVED_GRACE_MS = 1000;
+
+/** How often a removed member checks whether it may stop. */
+const REMOVED_POLL_MS = 50;
+
+/**
+ * How long a removed leader waits for the remaining members to learn of its removal. A partition
+ * may last longer, but the operator wants the process to exit.
+ */
+const REMOVED_LEADER_MS_MAX = 30_000;
 
 /**
  * A removed member cannot serve its clients, so it stops once a remaining member has rejected it,

@@ -6,7 +6,6 @@ import { RELEASE } from '../../../lib/base/release.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { formatId } from '../../cluster/member.ts';
 import type { PublishedStatus } from '../../cluster/member-status.ts';
-import { REPORTED_TEXT_LENGTH_MAX } from '../../cluster/transport/limits.ts';
 import { STATUS_PATH } from '../../cluster/transport/member-routes.ts';
 import type { PeerNodePort } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
@@ -14,6 +13,9 @@ import { backlogOf } from '../../node/space/backlog.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import { lacksWriteQuorum } from './write-quorum.ts';
+
+/** Of a text in a member's status. Two of them must fit the 4 KiB that a console accepts. */
+const REPORTED_TEXT_LENGTH_MAX = 300;
 
 export type Reporting = Parts<
   'config' | 'storage' | 'alarms' | 'raft' | 'node' | 'disk' | 'archive'

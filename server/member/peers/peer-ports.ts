@@ -20,16 +20,26 @@ import { type Message, MessageType, type SnapshotMetadata } from '../../raft/typ
 import { leastCopyBytes } from '../../storage/rocks/generations/reclaim.ts';
 import { leftByCopy } from '../../storage/rocks/room-check.ts';
 import { v2SnapshotData } from '../boot/v2-content.ts';
-import {
-  SMALL_INDEX_RECORDS_MAX,
-  SNAPSHOT_CATCH_UP_MS,
-  SNAPSHOT_POLL_MS,
-  SNAPSHOT_READ_BYTES_PER_MS,
-} from '../components/limits.ts';
 import { checkPromotion } from '../parts/call-access.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { ownStatus } from './own-status.ts';
+
+/**
+ * How long the log is retained for a member that was sent a snapshot, and how often to check
+ * whether it accepts entries again. etcd: releaseDelayAfterSnapshot.
+ */
+const SNAPSHOT_CATCH_UP_MS = 30_000;
+const SNAPSHOT_POLL_MS = 500;
+
+/** That time grows with the store, which the member verifies or indexes first: 50 MB a second. */
+const SNAPSHOT_READ_BYTES_PER_MS = 50_000;
+
+/**
+ * A member with at most this many records, about 10 MB of index, indexes a snapshot as it arrives.
+ * A larger one would need memory for two indexes, so it rereads the snapshot afterwards.
+ */
+const SMALL_INDEX_RECORDS_MAX = 100_000;
 
 export function createPeerPorts(
   member: MemberParts,

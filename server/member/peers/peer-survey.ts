@@ -3,8 +3,11 @@
 
 import type { SurveyedPeers } from '../../cluster/damage-survey.ts';
 import { type PublishedStatus, readStatus } from '../../cluster/member-status.ts';
-import { SURVEY_KEPT_MS, SURVEY_POLL_MS } from '../components/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/** How often an unwell member asks a peer for its status, and how long an answer stays valid. */
+const SURVEY_POLL_MS = 200;
+const SURVEY_KEPT_MS = 500;
 
 /** `absent`: no answer within an election timeout. `unknown`: the first request is under way. */
 export type PeerAnswer = PublishedStatus | 'absent' | 'unknown';

@@ -5,10 +5,15 @@ import type { Gauge } from '../../../lib/base/metrics.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { WATCHER_BYTES } from '../../mvcc/limits.ts';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.ts';
-import { CONNECTION_BYTES, FREE_SPACE_POLL_MS } from '../components/limits.ts';
 import { findMemoryBudget } from '../components/memory-limit.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { alarmName } from './maintenance.ts';
+
+/** More often than Prometheus usually scrapes. */
+const FREE_SPACE_POLL_MS = 5000;
+
+/** 3,000 gRPC connections without TLS add 66 MB to the resident memory. */
+const CONNECTION_BYTES = 22_000;
 
 export function registerHealthMetrics(member: MemberParts, grpc: GrpcServer): void {
   registerAlarms(member);

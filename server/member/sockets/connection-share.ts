@@ -7,7 +7,13 @@ import { FairShare } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import { printAddress } from '../../listen/listen-url.ts';
-import { ROOT_CONNECTIONS_FRACTION, ROOT_LOGIN_MS, SHARED_FRACTION } from '../components/limits.ts';
+import { SHARED_FRACTION } from '../components/limits.ts';
+
+/** Connections beyond the shares, as a part of the open-file limit: 16 of 1,024. */
+const ROOT_CONNECTIONS_FRACTION = 1 / 64;
+
+/** Time on such a connection for a handshake, a login and root's first call. */
+const ROOT_LOGIN_MS = 5000;
 
 export interface ConnectionShareDeps {
   readonly auth: { readonly isEnabled: boolean };

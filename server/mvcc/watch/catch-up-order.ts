@@ -8,13 +8,17 @@
 // of them catches up only part by part. So such a part keeps going for a streak of steps, in which
 // only nearer bands have their turns.
 
-import {
-  WATCH_STEP_CANDIDATES,
-  WATCH_STEP_RECORDS,
-  WATCH_STEP_WATCHERS,
-  WATCH_STREAK_STEPS,
-} from '../limits.ts';
+import { WATCH_STEP_RECORDS, WATCH_STEP_WATCHERS } from '../limits.ts';
 import type { Watcher } from './watcher.ts';
+
+/**
+ * Full catch-up steps after which watchers further behind have their turns. The streak then has
+ * most of the time, and they wait less than 0.1 s.
+ */
+const WATCH_STREAK_STEPS = 16;
+
+/** Waiting watchers that a catch-up step examines to find those near its first revision. */
+export const WATCH_STEP_CANDIDATES = 8192;
 
 export class CatchUpOrder {
   /** Where the candidates begin in the list of ready watchers. */

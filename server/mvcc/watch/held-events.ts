@@ -2,11 +2,13 @@
 // event, so the watchers of a popular range get one response per batch instead of one per revision.
 // The cost per event thus falls as load rises.
 
-import { HELD_EVENTS_BYTES_MAX } from '../limits.ts';
 import type { TxnChanges } from '../write-txn.ts';
 import { EventBatch, type WatchSource } from './event-batch.ts';
 import { WITH_PREV_KV } from './watcher.ts';
 import type { RangePlace } from './watcher-group.ts';
+
+/** Held events are sent early at this size, which is far below any client's limit. */
+export const HELD_EVENTS_BYTES_MAX: number = 32 << 10;
 
 /** The events of one place, as positions in the batch. */
 interface Held {

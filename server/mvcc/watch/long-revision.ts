@@ -3,13 +3,21 @@
 // others. A list that outgrows its memory is only measured from then on, and is streamed.
 
 import { at } from '../../../lib/base/assert.ts';
-import { EVENT_HEAP_BYTES, SHARED_EVENTS_FACTOR } from '../limits.ts';
 import type { RevisionPin } from '../revision-pins.ts';
 import type { EventBatch, WatchSource } from './event-batch.ts';
 import { StreamedEvents, sizeOfEvent } from './streamed-events.ts';
 import type { WatchEvent } from './watch-types.ts';
 import type { Watcher } from './watcher.ts';
 import type { RangePlace } from './watcher-group.ts';
+
+/**
+ * The events of a revision are streamed from this many times `streamedBytesMin` on. Until then they
+ * are encoded once for all their watchers.
+ */
+const SHARED_EVENTS_FACTOR = 4;
+
+/** The heap that an event takes beside its bytes. */
+const EVENT_HEAP_BYTES = 200;
 
 /** Called whenever a list of events that will be sent later has grown. */
 export type PrepareEvents = (events: readonly WatchEvent[]) => void;

@@ -3,12 +3,15 @@
 
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
 import { KeyValueReader, storedKey, varintSize } from '../key-value.ts';
-import { STREAMED_EVENT_BYTES, STREAMED_EVENT_RECORDS, WATCH_STEP_RECORDS } from '../limits.ts';
+import { STREAMED_EVENT_BYTES, WATCH_STEP_RECORDS } from '../limits.ts';
 import type { RevisionPin } from '../revision-pins.ts';
 import { EventBatch, type WatchSource } from './event-batch.ts';
 import type { WatchEvent } from './watch-types.ts';
 import { compareWatched } from './watched-key.ts';
 import type { Watcher } from './watcher.ts';
+
+/** Records that are scanned together for streamed events; each may need a previous value. */
+const STREAMED_EVENT_RECORDS = 64;
 
 /** Consecutive events, and the bytes that they take in a response. */
 export interface EventSpan {

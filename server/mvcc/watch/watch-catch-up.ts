@@ -8,14 +8,7 @@ import type { RevisionRecord } from '../../../lib/base/backend.ts';
 import { isFullScan } from '../../../lib/base/backend.ts';
 import { STORE_READ_BYTES } from '../../../lib/base/limits.ts';
 import { KeyValueReader, storedKey } from '../key-value.ts';
-import {
-  STREAMED_EVENT_BYTES,
-  WATCH_STEP_DELIVERIES,
-  WATCH_STEP_FRACTION,
-  WATCH_STEP_RECORDS,
-  WATCH_STEP_RECORDS_MIN,
-  WATCH_STEP_WATCHERS,
-} from '../limits.ts';
+import { STREAMED_EVENT_BYTES, WATCH_STEP_RECORDS, WATCH_STEP_WATCHERS } from '../limits.ts';
 import { CatchUpOrder } from './catch-up-order.ts';
 import { EventBatch, eventsFrom, type WatchSource, wantsPrevious } from './event-batch.ts';
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
@@ -24,6 +17,18 @@ import type { WatchLag } from './watch-lag.ts';
 import type { WatchEvent } from './watch-types.ts';
 import { type Watcher, type WatcherOwner, WITH_PREV_KV } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
+
+/**
+ * Records that a catch-up step reads even if they are large. etcd sends a short history in one
+ * response, and its tests of fragments expect that of ten values of 1 MB.
+ */
+const WATCH_STEP_RECORDS_MIN = 16;
+
+/** The part of `loadedBytesMax` that those may take: one scan at the smallest memory limit. */
+const WATCH_STEP_FRACTION = 1 / 6;
+
+/** Events times watchers that one catch-up step aims at: about 5 ms of handing out responses. */
+export const WATCH_STEP_DELIVERIES = 20_000;
 
 /** The hub interface used during catch-up. */
 export interface CatchUpHost {

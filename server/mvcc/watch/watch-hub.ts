@@ -11,10 +11,8 @@ import { FairShare } from '../../../lib/base/fair-share.ts';
 import { STORE_READ_BYTES } from '../../../lib/base/limits.ts';
 import { KeyValueReader, storedKey } from '../key-value.ts';
 import {
-  HELD_WATCHERS_MIN,
   LARGE_VALUE_BYTES,
   LONG_WATCHED_BYTES_MAX,
-  NOTIFIED_PAIRS_MAX,
   RESUMPTION_RECORDS,
   WATCH_STEP_RECORDS,
 } from '../limits.ts';
@@ -29,6 +27,18 @@ import type { WatchEvent, WatchSink } from './watch-types.ts';
 import { watchedKeyOf } from './watched-key.ts';
 import { FLAG_VARIANTS, type Watcher, type WatcherOwner } from './watcher.ts';
 import { type RangePlace, WatcherGroup } from './watcher-group.ts';
+
+/**
+ * A range with at least this many watchers gets one response per batch of entries. Others get one
+ * per revision, as in etcd.
+ */
+export const HELD_WATCHERS_MIN = 32;
+
+/**
+ * Events are delivered immediately if changes times watched ranges is at most this. A matching pair
+ * costs 0.1 us.
+ */
+export const NOTIFIED_PAIRS_MAX = 200_000;
 
 export interface WatchOptions {
   /** A number that clients cannot guess (default: 0). No result depends on it. */

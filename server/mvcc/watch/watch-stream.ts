@@ -4,12 +4,7 @@
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import { ERROR_TABLE } from '../../../lib/base/errors.ts';
 import type { FairShare } from '../../../lib/base/fair-share.ts';
-import {
-  RESUMPTION_READS_MAX,
-  SHORT_WATCHED_BYTES_MAX,
-  WATCHER_BYTES,
-  WATCHERS_PER_STREAM_MAX,
-} from '../limits.ts';
+import { RESUMPTION_READS_MAX, SHORT_WATCHED_BYTES_MAX, WATCHER_BYTES } from '../limits.ts';
 import type { StreamedEvents } from './streamed-events.ts';
 import {
   NO_WATCH_ID,
@@ -19,6 +14,9 @@ import {
   type WatchSink,
 } from './watch-types.ts';
 import { isFromKey, Watcher, type WatcherOwner } from './watcher.ts';
+
+/** Maximum watchers per stream, to bound memory. etcd has no limit. */
+const WATCHERS_PER_STREAM_MAX = 1 << 20;
 
 /** The hub interface that a stream uses. */
 export interface StreamHost {

@@ -1,6 +1,8 @@
 // Decides when to auto-compact, by age (periodic) or by revision count. The node proposes the
 // compaction, and only on the leader. etcd: server/etcdserver/api/v3compactor.
-import { REVISION_SAMPLE_INTERVAL_MS } from '../limits.ts';
+
+/** The check interval of revision-based auto-compaction. etcd: revision.go revInterval. */
+const REVISION_SAMPLE_INTERVAL_MS = 300_000;
 
 export interface AutoCompaction {
   readonly mode: 'periodic' | 'revision';

@@ -10,9 +10,20 @@ import { encodeClusterMemberAttrSetRequest } from '../../../lib/proto/gen/member
 import { encodeCompactionRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { DutyNode } from '../api.ts';
-import { PUBLISH_REPEAT_MS, PUBLISH_RETRY_MS, VERSION_MONITOR_INTERVAL_MS } from '../limits.ts';
 import type { AutoCompactor } from './auto-compactor.ts';
 import { VersionMonitor, type VersionMonitorDeps } from './version-monitor.ts';
+
+/**
+ * etcd: server.go monitorVersionInterval, rounded: how often the leader checks whether to raise the
+ * cluster version.
+ */
+const VERSION_MONITOR_INTERVAL_MS = 4000;
+
+/** Delay before retrying a failed publish. etcd: publish waits for the request timeout. */
+const PUBLISH_RETRY_MS = 500;
+
+/** A publish with no response from a known leader after this long may be lost, and is repeated. */
+const PUBLISH_REPEAT_MS = 1000;
 
 export interface ClusterDutiesDeps extends VersionMonitorDeps {
   readonly node: DutyNode;

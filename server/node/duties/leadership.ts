@@ -5,14 +5,33 @@
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
-import {
-  PRIORITY_POLLS_PER_RANK,
-  PRIORITY_STEADY_POLLS,
-  PRIORITY_YIELD_MS,
-  TRANSFER_BACKOFF_MS,
-} from '../limits.ts';
 import type { ReadListener } from '../read/read-index.ts';
 import { type Candidate, chooseSuccessor, type TransferReason } from './successor.ts';
+
+/** Election timeouts for which a member must be current before priority makes it the leader. */
+const PRIORITY_STEADY_POLLS = 10;
+/**
+ * Lets a better candidate finish its transfer first, although members look at different moments.
+ */
+const PRIORITY_POLLS_PER_RANK = 3;
+/**
+ * Priority leaves a deliberate transfer alone for this long: enough to defragment or stop a member.
+ */
+const PRIORITY_YIELD_MS = 5 * 60_000;
+
+/**
+ * The first and the longest wait before a transfer is repeated. The wait doubles, since a transfer
+ * pauses writes and extends all leases. A link that keeps failing, or a load that slows down
+ * whoever leads, then costs one election an hour.
+ */
+const TRANSFER_BACKOFF_MS = {
+  leaving: [0, 0],
+  stalled: [0, 0],
+  damaged: [1000, 30_000],
+  short: [5000, 30_000],
+  slow: [300_000, 3_600_000],
+  priority: [60_000, 3_600_000],
+} as const;
 
 const MESSAGES: Readonly<Record<TransferReason, string>> = {
   leaving: 'leadership transfer starting',

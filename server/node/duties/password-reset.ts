@@ -14,7 +14,12 @@ import { PayloadField, type PayloadFieldNumber } from '../../../lib/proto/payloa
 import type { ApplyOutcome } from '../../apply/result.ts';
 import { type AuthStore, ROOT } from '../../auth/auth-store.ts';
 import type { Proposer } from '../api.ts';
-import { PASSWORD_REQUEST_MS_MAX, PASSWORD_RESET_TRIES } from '../limits.ts';
+
+/** Tries of a password reset at a start. Each may wait for the request timeout. */
+const PASSWORD_RESET_TRIES = 3;
+
+/** A forgotten request must not change a password at some restart months later. */
+const PASSWORD_REQUEST_MS_MAX = 3_600_000;
 
 interface ResetDeps {
   readonly node: Proposer;

@@ -9,15 +9,43 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import type { LogShares } from '../../../lib/base/memory-budget.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import type { ConfState, Snapshot } from '../../raft/types.ts';
-import {
-  LOG_COMPACT_COPIES_MAX,
-  LOG_COMPACT_STEP,
-  LOG_KEPT_FRACTION,
-  LONE_CATCHUP_BYTES,
-  LONE_CATCHUP_ENTRIES,
-  SPILLED_LOG_KEPT_FRACTION,
-  STREAMED_LOG_BYTES_MAX,
-} from '../limits.ts';
+
+/**
+ * Entries beyond the catch-up window that accumulate before the in-memory log is compacted.
+ * Retained entries are copied, so etcd's step of 100 would allocate as much per put as the put
+ * itself.
+ */
+export const LOG_COMPACT_STEP = 1000;
+
+/**
+ * Maximum entries copied per entry dropped, so that a long log is not copied on every response from
+ * a learner that is catching up.
+ */
+export const LOG_COMPACT_COPIES_MAX = 16;
+
+/**
+ * A log over its byte budget is compacted to this share of it, to avoid compacting on every commit.
+ */
+const LOG_KEPT_FRACTION = 0.75;
+
+/**
+ * Extra log that a leader retains beyond the catch-up window while a member is replicating it.
+ * Compacting it would force that member to start over with a full snapshot.
+ */
+export const STREAMED_LOG_BYTES_MAX: number = 256 * 1024 * 1024;
+
+/**
+ * Caps --snapshot-catchup-entries in a single-member cluster. No peer needs the entries, and those
+ * that outlive V8's young generation add collection work. A member that joins after compaction gets
+ * a snapshot.
+ */
+export const LONE_CATCHUP_ENTRIES = 500;
+
+/** The same in bytes: 500 large values would be memory that no follower ever reads. */
+export const LONE_CATCHUP_BYTES: number = 1024 * 1024;
+
+/** While entries are spilled, the log is cut in steps of a few megabytes, or milliseconds. */
+const SPILLED_LOG_KEPT_FRACTION = 15 / 16;
 
 /** Snapshot storage. The implementation treats disk failures as fatal. */
 export interface SnapshotStore {

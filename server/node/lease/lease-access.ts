@@ -12,11 +12,17 @@ import { keysInSteps } from '../../apply/revoke-steps.ts';
 import { RowSort } from '../../apply/row-sort.ts';
 import type { Lessor } from '../../lease/lessor.ts';
 import type { Proposer } from '../api.ts';
-import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from '../limits.ts';
+import { BACKGROUND_SLICE_MS } from '../limits.ts';
 import type { Caller } from '../propose/proposals.ts';
 import type { RequestIdGenerator } from '../propose/request-id.ts';
 import { runSteps } from '../work/run-steps.ts';
 import type { LeaseTime } from './lease-clock.ts';
+
+/** How often a keep-alive of an expired lease checks whether the revocation is applied. */
+const LEASE_EXPIRED_RETRY_MS = 50;
+
+/** Delay before retrying a leader that did not respond. etcd: v3_server.go LeaseRenew. */
+const LEADER_RETRY_MS = 50;
 
 export interface LeaseTimes {
   readonly ttlSeconds: number;

@@ -3,7 +3,10 @@
 // the server's own outage, and outages do not add up: a dead lease outlasts at most one of them.
 
 import type { Clock } from '../../../lib/base/clock.ts';
-import { LEASE_GRACE_MS_MAX, LEASE_PAUSE_AFTER_MS } from '../limits.ts';
+import { LEASE_PAUSE_AFTER_MS } from '../limits.ts';
+
+/** After a pause, holders get up to this long to renew. gRPC reconnects after a second. */
+export const LEASE_GRACE_MS_MAX = 2000;
 
 export interface LeaseTime {
   /** The time from which countdowns run. */

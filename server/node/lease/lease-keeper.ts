@@ -3,13 +3,21 @@
 
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
 import type { LeaseCheckpoint, Lessor } from '../../lease/lessor.ts';
-import {
-  BACKGROUND_SLICE_MS,
-  LEASE_CHECKPOINTS_PER_ENTRY,
-  LEASE_EXPIRY_INTERVAL_MS,
-  LEASES_REVOKED_PER_PASS,
-} from '../limits.ts';
+import { BACKGROUND_SLICE_MS } from '../limits.ts';
 import type { LeaseTime } from './lease-clock.ts';
+
+/**
+ * etcd: lessor.go defaultLeaseRevokeRate: at most 1000 revocations per second, checked twice a
+ * second.
+ */
+export const LEASE_EXPIRY_INTERVAL_MS = 500;
+const LEASES_REVOKED_PER_PASS = 500;
+
+/**
+ * Lease checkpoints per log entry. Applying them takes a few milliseconds. etcd: lessor.go
+ * maxLeaseCheckpointBatchSize.
+ */
+const LEASE_CHECKPOINTS_PER_ENTRY = 1000;
 
 /** The leader's lease proposals. */
 export interface LeaseProposals {

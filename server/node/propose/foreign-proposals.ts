@@ -12,8 +12,11 @@ import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Applier } from '../../apply/applier.ts';
 import { type Command, decodeCommand } from '../../apply/command.ts';
 import { type Entry, EntryType, type Message } from '../../raft/types.ts';
-import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from '../limits.ts';
 import type { Membership } from '../ports.ts';
+
+/** Cached commands of forwarded proposals: as many as a busy leader has in flight. */
+export const FOREIGN_COMMANDS_MAX = 5000;
+const FOREIGN_COMMANDS_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A command and its source buffer, which Raft passes through unchanged. */
 interface Kept {

@@ -7,13 +7,21 @@ import { EtcdError } from '../../../lib/base/errors.ts';
 import { LongWork } from '../../../lib/process/long-work.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { Applier } from '../../apply/applier.ts';
-import { MEASURE_RETRY_MS } from '../../apply/limits.ts';
 import { commandCost } from '../../apply/quota.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
 import { HOUSEWORK_SLICE_MS } from '../limits.ts';
 import type { ReadListener } from '../read/read-index.ts';
-import { PACED_BYTES_MIN, PACED_POLL_MS, PACED_WAIT_MS } from '../space/limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
+
+/** The smallest write that a reclaim delays. The renewals of leader elections are smaller. */
+const PACED_BYTES_MIN = 1024;
+
+/** The longest delay of a write, which is well within the timeouts of clients. */
+const PACED_WAIT_MS = 1000;
+const PACED_POLL_MS = 50;
+
+/** How often a write checks whether the usage of its quota is known. */
+const MEASURE_RETRY_MS = 10;
 
 export interface ScreenDeps {
   readonly applier: Applier;

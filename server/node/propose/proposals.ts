@@ -9,8 +9,11 @@ import type { Command } from '../../apply/command.ts';
 import type { ApplyOutcome } from '../../apply/result.ts';
 import type { Identity } from '../../auth/types.ts';
 import type { Entry } from '../../raft/types.ts';
-import { PENDING_PROPOSALS_MAX, PROMPT_WRITE_MS_MAX } from '../limits.ts';
+import { PENDING_PROPOSALS_MAX } from '../limits.ts';
 import type { ReadCaller } from '../read/sliced-reads.ts';
+
+/** A client that leaves a faster write before its deadline has not given up on a slow member. */
+const PROMPT_WRITE_MS_MAX = 500;
 
 /** The call that a request came with. */
 export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows' | 'addWork'> {

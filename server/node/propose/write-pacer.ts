@@ -14,17 +14,37 @@ import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { RequestOp, TxnRequest } from '../../../lib/proto/gen/rpc.ts';
 import type { Command } from '../../apply/command.ts';
 import type { LagReport, WatchLag } from '../../mvcc/watch/watch-lag.ts';
-import {
-  LAGGING_KEYS_MS,
-  PACED_ADVANCE_FRACTION,
-  PACED_LARGE_BYTES_MIN,
-  PACED_SMALL_WRITES_MIN,
-  PACED_TIMEOUT_FRACTION,
-  PACED_TURN_BYTES,
-  PACED_WRITES_MAX,
-  PACING_MS,
-} from '../limits.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
+
+/** Writes are paced for this long after watchers were last pressed: longer than most turns. */
+export const PACING_MS = 100;
+
+/**
+ * A watcher's keys count as lagging for one to two of these periods after it last lagged: longer
+ * than a client takes to read a full stream.
+ */
+export const LAGGING_KEYS_MS = 1000;
+
+/** The part of its timeout for which a write may wait for watchers. The rest is for the log. */
+const PACED_TIMEOUT_FRACTION = 1 / 2;
+
+/**
+ * The bytes of paced writes in a turn of all voters together: 3 ms of work, with the events of
+ * three API servers. A socket takes about 1.5 MB in a turn, however long the turn is.
+ */
+export const PACED_TURN_BYTES: number = 256 * 1024;
+
+/** Paced writes that may wait in each queue: seconds of work. Further ones push the first on. */
+export const PACED_WRITES_MAX = 10_000;
+
+/** Paced writes in a turn, for each revision by which lagging watchers advanced in the last. */
+const PACED_ADVANCE_FRACTION = 1 / 2;
+
+/** However slowly watchers advance, turns of 10 ms carry the Lease objects of 4,000 nodes. */
+export const PACED_SMALL_WRITES_MIN = 4;
+
+/** Smaller writes have a queue of their own. A Lease object of Kubernetes has less than 1 KiB. */
+const PACED_LARGE_BYTES_MIN = 2048;
 
 export interface PacerDeps {
   readonly lag: WatchLag;

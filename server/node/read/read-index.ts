@@ -4,7 +4,12 @@
 import { assert, broken } from '../../../lib/base/assert.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
 import type { ReadState } from '../../raft/types.ts';
-import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from '../limits.ts';
+
+/** Reads waiting for a read index or for the apply; a read holds a few hundred bytes. */
+const PENDING_READS_MAX = 200_000;
+
+/** etcd: v3_server.go readIndexRetryTime. A waiting read asks again after this long. */
+export const READ_INDEX_RETRY_MS = 500;
 
 /** A pending linearizable read. Called exactly once; must not throw. */
 export interface ReadListener {

@@ -7,10 +7,12 @@ import { type Owner, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { SMALL_RESPONSE_BYTES, STEP_BYTES } from '../../../lib/base/limits.ts';
 import type { Hold } from '../../../lib/base/memory-pool.ts';
 import { type LongJob, LongWork, type Payer, type Time } from '../../../lib/process/long-work.ts';
-import { USER_SLICE_MS } from '../../apply/limits.ts';
 import type { RevisionPin } from '../../mvcc/revision-pins.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
 import { BACKGROUND_SLICE_MS } from '../limits.ts';
+
+/** A slice of a user's large read. Other users wait for it several times in one request. */
+const USER_SLICE_MS = 0.5;
 
 /** The call that requested a read. */
 export interface ReadCaller extends Payer {

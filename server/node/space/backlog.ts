@@ -2,7 +2,9 @@
 // bytes it has to catch up.
 
 import type { Entry } from '../../raft/types.ts';
-import { BACKLOG_BYTES_MIN } from './limits.ts';
+
+/** The resolution of a backlog summary. A smaller backlog fits any disk. */
+const BACKLOG_BYTES_MIN = 4096;
 
 /** The size of the entries from an index on. Indexes descend, and sizes at least double. */
 type Backlog = readonly (readonly [index: number, sizeBytes: number])[];

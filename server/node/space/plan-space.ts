@@ -5,19 +5,37 @@
 // exceeds the quota raises the alarm in every mode (../propose/no-space-alarm.ts).
 
 import { assert } from '../../../lib/base/assert.ts';
-import {
-  DISK_CLEARED_LEVEL,
-  DISK_LAST_LEVEL,
-  DISK_OUT_LEVEL,
-  DISK_REJOIN_LEVEL,
-  DISK_TIGHT_LEVEL,
-  GAINED_FREE_FRACTION,
-  KEPT_LOG_BYTES_MAX,
-  KEPT_LOG_QUOTA_FRACTION,
-  QUOTA_CLEARED_FRACTION,
-  SHORT_GARBAGE_FRACTION,
-  WORTHWHILE_RESERVE_FRACTION,
-} from './limits.ts';
+import { DISK_TIGHT_LEVEL } from './limits.ts';
+
+/** The level at which a shortage ends. The margin keeps the next writes from starting another. */
+const DISK_CLEARED_LEVEL = 1.25;
+
+/** The level below which a member steps back. It leaves enough space to remove deleted records. */
+const DISK_OUT_LEVEL = 0.5;
+
+/** The level after catching up at which it returns. The margin keeps it from flapping. */
+const DISK_REJOIN_LEVEL = 5 / 8;
+
+/** The least level of a member that is about to free space, or that rejoins early. */
+const DISK_LAST_LEVEL = 1 / 8;
+
+/** NOSPACE clears below this share of the quota, so that the next few writes do not raise it. */
+const QUOTA_CLEARED_FRACTION = 0.95;
+
+/** The least gain, as a fraction of the reserve, that justifies ending a transfer or a rewrite. */
+const WORTHWHILE_RESERVE_FRACTION = 1 / 8;
+
+/** The least gain that justifies a rewrite which ends a shortage. */
+const SHORT_GARBAGE_FRACTION = 1 / 64;
+
+/** The gain, as a fraction of the free space, at which a rewrite starts while it still fits. */
+const GAINED_FREE_FRACTION = 1 / 2;
+
+/** The most log that is kept for an archive or a peer: twenty minutes of 500 Pods a second. */
+const KEPT_LOG_BYTES_MAX = 8 * 1024 * 1024 * 1024;
+
+/** The fraction of the quota for kept log beside a full store, so that a member can still join. */
+const KEPT_LOG_QUOTA_FRACTION = 1 / 8;
 
 export interface DiskRoom {
   readonly freeBytes: number;

@@ -5,7 +5,10 @@
 import { acceptedCount } from '../../../lib/process/accepted-connections.ts';
 import { type LongJob, LongWork, type Payer, type Time } from '../../../lib/process/long-work.ts';
 import type { WatchHub } from '../../mvcc/watch/watch-hub.ts';
-import { ARRIVING_SLICE_INTERVAL_MS, BACKGROUND_SLICE_MS } from '../limits.ts';
+import { BACKGROUND_SLICE_MS } from '../limits.ts';
+
+/** While more watchers that are behind arrive, catch-up has a slice this often. */
+export const ARRIVING_SLICE_INTERVAL_MS = 20;
 
 export class CatchUpJob implements LongJob {
   readonly #hub: WatchHub;

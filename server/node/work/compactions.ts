@@ -7,17 +7,29 @@ import { Progress } from '../../../lib/base/progress.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { CompactionJob } from '../../mvcc/background-jobs.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
-import {
-  COMPACTED_PER_REVISION,
-  COMPACTION_SLICE_MS_MAX,
-  COMPACTION_STEP_RECORDS,
-  HOUSEWORK_SLICE_MS,
-  SWEEP_PAUSE_FACTOR,
-  SWEEP_PAUSE_MS_MIN,
-  WRITERS_ACTIVE_MS,
-} from '../limits.ts';
+import { HOUSEWORK_SLICE_MS } from '../limits.ts';
 import type { NodeMetrics } from '../metrics.ts';
 import { type BackgroundDeps, resumeWalk } from './record-walks.ts';
+
+/**
+ * Records that a slice of a compaction handles for each revision written since the slice before,
+ * even if that takes longer than HOUSEWORK_SLICE_MS; the end of a batch still ends the slice. With
+ * less than one, each compaction takes longer than the last. The idea is that of Go's mark assists.
+ */
+const COMPACTED_PER_REVISION = 2;
+
+/** The longest slice of a compaction that is falling behind writes. A default batch takes 5 ms. */
+export const COMPACTION_SLICE_MS_MAX = 8;
+
+/** Records compacted between clock checks, at about 5 us each. */
+export const COMPACTION_STEP_RECORDS = 100;
+
+/** While writers are active, a sweep pauses for this multiple of its slice's duration. */
+const SWEEP_PAUSE_FACTOR = 3;
+const SWEEP_PAUSE_MS_MIN = 3;
+
+/** Writers count as active for this long after a write, since they may be waiting for the disk. */
+const WRITERS_ACTIVE_MS = 200;
 
 export interface BackgroundOptions {
   /**

@@ -7,11 +7,20 @@ import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { HashKvJob } from '../../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../../mvcc/kv-hasher.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
-import { HASH_STEP_RECORDS, HOUSEWORK_SLICE_MS, SWEEP_WORK_FRACTION } from '../limits.ts';
+import { HOUSEWORK_SLICE_MS } from '../limits.ts';
 import type { NodeMetrics } from '../metrics.ts';
 import type { Compactions } from './compactions.ts';
 import { HashOrder } from './hash-order.ts';
 import { type BackgroundDeps, resumeWalk } from './record-walks.ts';
+
+/** Records hashed between clock checks; about half a millisecond. */
+const HASH_STEP_RECORDS = 200;
+
+/**
+ * The part of the wait for a sweep's thread that counts as the work of a HashKV call. The wait
+ * grows on a busy machine, and an occasional hash must not outrank a steady load.
+ */
+const SWEEP_WORK_FRACTION = 1 / 4;
 
 export type HashDone = (result: KeyValueHash | EtcdError) => void;
 type SliceDone = (result: KeyValueHash | EtcdError | undefined) => void;

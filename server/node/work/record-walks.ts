@@ -5,8 +5,10 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { RecordWalk } from '../../mvcc/background-jobs.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
-import { SWEEP_RETRY_MS } from '../limits.ts';
 import type { NodeMetrics } from '../metrics.ts';
+
+/** How often a sweep that waits for other bulk work asks the store again. */
+const SWEEP_RETRY_MS = 20;
 
 export interface BackgroundDeps {
   readonly store: MvccStore;

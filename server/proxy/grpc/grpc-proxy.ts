@@ -12,7 +12,6 @@ import type { HttpHandler } from '../../http/types.ts';
 import type { Logging } from '../../log/logging.ts';
 import { GrpcServer, type GrpcServerOptions } from '../../rpc/grpc/grpc-server.ts';
 import { createHealthService, HealthState } from '../../rpc/health-service.ts';
-import { CACHE_AGE_MS_MAX, CACHE_BYTES_MAX, CACHE_ENTRIES_MAX } from '../limits.ts';
 import { Accounts } from './accounts.ts';
 import { createPassedOn } from './forwarded-methods.ts';
 import { createProxyHttp } from './http.ts';
@@ -28,6 +27,19 @@ import { Registration } from './registration.ts';
 import { Upstream } from './upstream.ts';
 import { WatchGroups } from './watch-groups.ts';
 import { createWatchProxy } from './watch-service.ts';
+
+/** etcd: the same size as grpcproxy/cache. */
+const CACHE_ENTRIES_MAX = 2048;
+
+/** Responses can be large, and a proxy shares its machine with applications. */
+const CACHE_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
+ * Maximum age of a cached response, and thus the delay before writes that bypass the proxy are
+ * visible. Long enough to serve many readers, but shorter than an election, during which a member
+ * lags as much.
+ */
+const CACHE_AGE_MS_MAX = 1_000;
 
 export interface GrpcProxyOptions {
   readonly client: EtcdClient;

@@ -15,8 +15,11 @@ import {
   textResponse,
 } from '../../http/responses.ts';
 import type { HttpHandler, HttpResponse } from '../../http/types.ts';
-import { HEALTH_GET_MS, HEALTH_WATCH_MS } from '../limits.ts';
 import { fetchMemberMetrics } from './member-metrics.ts';
+
+/** etcd: the read and watch timeouts of grpcproxy/health.go. */
+const HEALTH_GET_MS = 1_000;
+const HEALTH_WATCH_MS = 3_000;
 
 export interface ProxyHttpDeps {
   readonly client: EtcdClient;

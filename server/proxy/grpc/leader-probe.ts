@@ -4,8 +4,16 @@ import { finished } from 'node:stream/promises';
 import { type CallFailure, toCallFailure } from '../../../client/client-error.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
-import { LEADER_KEPT_MS, LEADER_LOST_MS, LEADER_PROBE_MS } from '../limits.ts';
 import { rawMethod, type Upstream } from './upstream.ts';
+
+/** A member without a leader refuses a stream at once, so one that keeps it this long has one. */
+const LEADER_KEPT_MS = 500;
+
+/** The pause before the next member is asked for a leader. */
+const LEADER_PROBE_MS = 200;
+
+/** Three default election timeouts, after which a member too ends streams that require a leader. */
+const LEADER_LOST_MS = 3_000;
 
 export interface LeaderProbeDeps {
   readonly caller: Upstream['caller'];

@@ -1,13 +1,15 @@
 // Tracks the keys leased by this proxy and their cached responses. A response is cached only if no
 // write started or finished and no revocation arrived during the read. Pure: the time is passed in.
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
-import {
-  LEASED_ANSWER_BYTES_MAX,
-  LEASED_KEYS_MAX,
-  LEASING_PAUSE_KEYS_MAX,
-  LEASING_PAUSE_MS,
-} from '../limits.ts';
 import { type KeyRange, latin1, RangeIndex } from './range-index.ts';
+
+/** Maximum leased keys. With the response size limit, they use at most 64 MiB. */
+const LEASED_KEYS_MAX = 2048;
+const LEASED_ANSWER_BYTES_MAX = 32 * 1024;
+
+/** etcd: client/v3/leasing/cache.go revokeBackoff. */
+const LEASING_PAUSE_MS = 2_000;
+const LEASING_PAUSE_KEYS_MAX = 4096;
 
 /** The cluster's response for a key. */
 export interface LeasedAnswer {

@@ -31,10 +31,13 @@ import {
   type TxnResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
-import { CALLS_GRACE_MS, LEASING_TTL_SECONDS, REGISTER_RETRY_MS } from '../limits.ts';
+import { CALLS_GRACE_MS, REGISTER_RETRY_MS } from '../limits.ts';
 import { type LeasedAnswer, LeasedKeys } from './leased-keys.ts';
 import type { KeyRange } from './range-index.ts';
 import { tokenOf, type Upstream } from './upstream.ts';
+
+/** How long a crashed proxy blocks writes to its keys. etcd: client/v3/concurrency. */
+const LEASING_TTL_SECONDS = 60;
 
 export interface LeasingOptions {
   readonly client: EtcdClient;

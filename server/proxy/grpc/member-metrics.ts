@@ -4,7 +4,9 @@
 import { isSecure, parseEndpoint } from '../../../client/endpoint.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import { getPage } from '../../../lib/process/get-page.ts';
-import { MEMBER_METRICS_MS } from '../limits.ts';
+
+/** Below the ten seconds that Prometheus waits for a target. */
+const MEMBER_METRICS_MS = 5_000;
 
 /** Returns the body of the member's /metrics. Rejects if there is no response. */
 export async function fetchMemberMetrics(

@@ -4,8 +4,19 @@
 // came.
 import type { EtcdClient } from '../../../client/client.ts';
 import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/rpc.ts';
-import { PERMISSION_READS_MAX, PERMISSION_TURN_MS } from '../limits.ts';
 import type { KeyRange } from './range-index.ts';
+
+/**
+ * Reads that check the permission of watchers and start together. Enough to keep the proxy busy,
+ * and few enough that it handles answers in between.
+ */
+export const PERMISSION_READS_MAX = 64;
+
+/**
+ * After this time such a read goes on without counting, so that a user who waits out a rate limit
+ * does not hold up the others. It is about what the proxy needs to send a full round of reads.
+ */
+const PERMISSION_TURN_MS = 5;
 
 interface Reader extends KeyRange {
   readonly token: string;

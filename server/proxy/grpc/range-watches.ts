@@ -1,7 +1,9 @@
 // The upstream watches of one range. There can be thousands while resumed watchers catch up, so a
 // search looks only at a few of those that are current.
-import { WATCH_CANDIDATES_MAX } from '../limits.ts';
 import type { Receiver, SharedWatch } from './shared-watch.ts';
+
+/** Watches of one range that a watcher tries to join. Current ones merge, so few are usual. */
+const WATCH_CANDIDATES_MAX = 8;
 
 export class RangeWatches<Member extends Receiver> {
   /** Including those that are not current. */

@@ -5,7 +5,12 @@ import { EtcdError } from '../../../lib/base/errors.ts';
 import { STEP_BYTES } from '../../../lib/base/limits.ts';
 import { PlaceQueue } from '../../../lib/base/semaphore.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
-import { RANGES_AT_ONCE_MAX } from '../limits.ts';
+
+/**
+ * Maximum concurrent multi-key reads. Large lists of a few megabytes each use a few hundred
+ * megabytes in total. Small reads wait only milliseconds.
+ */
+const RANGES_AT_ONCE_MAX = 64;
 
 export class ReadTurns {
   /** The limits on connections and streams bound the queue. */

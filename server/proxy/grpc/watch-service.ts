@@ -17,12 +17,23 @@ import {
   type WatchResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 import type { BidiCall, BidiListener, ServiceTable } from '../../rpc/grpc/types.ts';
-import { WATCH_FRAGMENT_BYTES, WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
 import type { Accounts } from './accounts.ts';
 import type { LeaderProbe } from './leader-probe.ts';
 import { encodeEvents, fragmentsOf, NO_WATCH_ID, type SharedBatch } from './shared-watch.ts';
 import { failFrom, requiresLeader, tokenOf } from './upstream.ts';
 import type { PlacedWatcher, WatchGroups } from './watch-groups.ts';
+
+/**
+ * Bytes queued for a watch client. Above this it leaves its shared watches, and resumes from the
+ * same revision once the queue has drained.
+ */
+const WATCH_QUEUE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** The same limit as on a member. */
+const WATCHERS_PER_STREAM_MAX = 1 << 20;
+
+/** The events of a fragment, unless there is only one. Below the default size of any message. */
+const WATCH_FRAGMENT_BYTES = 1024 * 1024;
 
 export interface WatchProxyDeps {
   readonly groups: WatchGroups;

@@ -3,7 +3,10 @@
 import { maybeUtf8Text } from '../../../lib/base/bytes.ts';
 import { escapeControls } from '../../../lib/base/safe-text.ts';
 import type { ApplyResult } from '../../apply/result.ts';
-import { AUDIT_RANGES_MAX, AUDIT_TEXT_BYTES_MAX } from './limits.ts';
+import { AUDIT_RANGES_MAX } from './limits.ts';
+
+/** Longer keys and names are cut: clients choose them, up to the size of a request. */
+const AUDIT_TEXT_BYTES_MAX = 1024;
 
 export const AUDIT_KINDS = ['read', 'write', 'admin', 'login'] as const;
 

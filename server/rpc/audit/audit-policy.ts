@@ -4,7 +4,9 @@ import { compareBytes, EMPTY_BYTES, prefixRangeEnd, utf8Bytes } from '../../../l
 import { hasPrefix } from '../../../lib/base/has-prefix.ts';
 import { maybeYamlBoolean } from '../../../lib/base/yaml-boolean.ts';
 import { AUDIT_KINDS, type AuditKind, type AuditRange, type AuditSubject } from './audit-event.ts';
-import { AUDIT_RULES_MAX } from './limits.ts';
+
+/** Every request is compared with the rules in order. */
+const AUDIT_RULES_MAX = 100;
 
 /** A condition that is undefined matches every request. */
 interface AuditRule {

@@ -17,8 +17,10 @@ import {
   subjectJson,
   textJson,
 } from './audit-event.ts';
-import { REVISION_DIGITS_MAX } from './limits.ts';
 import { hexId } from './request-subjects.ts';
+
+/** Digits of the largest safe integer. */
+const REVISION_DIGITS_MAX = 16;
 
 const TAG_HEADER = 10;
 const ZERO = 0x30;

@@ -5,9 +5,12 @@ import { ByteQueue } from '../../../lib/base/byte-queue.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { STREAM_WINDOW_BYTES } from '../../http2/limits.ts';
-import { MESSAGE_BYTES_PER_TURN, MESSAGES_PER_TURN } from './limits.ts';
+import { MESSAGE_BYTES_PER_TURN } from './limits.ts';
 import { ServerCall } from './server-call.ts';
 import type { BidiCall, BidiListener, BidiMethod, CancelListener, MessageGate } from './types.ts';
+
+/** Stream messages delivered per turn: about 5 ms. One window can hold 200,000 empty messages. */
+const MESSAGES_PER_TURN = 16_384;
 
 export class BidiServerCall extends ServerCall implements BidiCall {
   override readonly kind = 'bidi' as const;

@@ -5,7 +5,20 @@
 //   slot 1   -> (empty)
 //   ...         one slot per DEADLINE_TICK_MS, DEADLINE_SLOTS slots, then around again
 
-import { DEADLINE_SLOTS, DEADLINE_TICK_MS, DEADLINES_PER_TICK } from './limits.ts';
+/**
+ * Interval between deadline checks. Clients have their own exact timers; ours only frees abandoned
+ * calls.
+ */
+export const DEADLINE_TICK_MS: number = 20;
+
+/**
+ * Slots of the deadline wheel; a power of two. One turn is about ten seconds, the usual client
+ * timeout.
+ */
+const DEADLINE_SLOTS = 512;
+
+/** Calls ended in one tick because their deadline has passed, at about 5 us each. */
+const DEADLINES_PER_TICK = 1000;
 
 /** A call with a deadline. Only the wheel writes the three wheel fields. */
 export interface TimedCall {

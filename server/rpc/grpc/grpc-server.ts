@@ -19,14 +19,6 @@ import { type ByteMetrics, buildByteMetrics, buildMethodMetrics } from './grpc-m
 import { GrpcSession } from './grpc-session.ts';
 import type { CallClient, SessionConnection, SessionServer, UploadOpener } from './host.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
-import {
-  DEFAULT_KEEPALIVE_INTERVAL_MS,
-  DEFAULT_KEEPALIVE_MIN_TIME_MS,
-  DEFAULT_KEEPALIVE_TIMEOUT_MS,
-  DEFAULT_MESSAGE_BYTES_MAX,
-  DEFAULT_POOL_BYTES,
-  KEEPALIVE_TICK_MS,
-} from './limits.ts';
 import { LocalCalls } from './local-calls.ts';
 import { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
@@ -40,6 +32,33 @@ import {
   UNKNOWN_STATS,
   type UnaryCall,
 } from './types.ts';
+
+/**
+ * etcd: server/etcdserver/api/v3rpc/grpc.go grpcOverheadBytes: room above --max-request-bytes for
+ * the envelope.
+ */
+const GRPC_OVERHEAD_BYTES = 512 * 1024;
+
+/** --max-request-bytes default (1.5 MiB) plus the overhead. */
+const DEFAULT_MESSAGE_BYTES_MAX = 1.5 * 1024 * 1024 + GRPC_OVERHEAD_BYTES;
+
+/** Keepalive ages are counted in seconds and hours, so once a second is exact enough. */
+const KEEPALIVE_TICK_MS = 1000;
+
+/** etcd: --grpc-keepalive-min-time. Pings closer together than this are counted as strikes. */
+const DEFAULT_KEEPALIVE_MIN_TIME_MS = 5_000;
+
+/** etcd: --grpc-keepalive-interval. */
+export const DEFAULT_KEEPALIVE_INTERVAL_MS: number = 2 * 60 * 60 * 1000;
+
+/** etcd: --grpc-keepalive-timeout. */
+export const DEFAULT_KEEPALIVE_TIMEOUT_MS: number = 20_000;
+
+/**
+ * The default limit of unread responses, and of unfinished requests. It fits a few of the largest
+ * common ranges within the 2 GiB of a small member.
+ */
+const DEFAULT_POOL_BYTES = 256 * 1024 * 1024;
 
 export interface GrpcServerOptions {
   readonly clock: Clock;

@@ -1,7 +1,14 @@
 // Enforces keepalive on a connection as grpc-go does (internal/transport/http2_server.go): limits
 // client pings, and pings and then disconnects a silent client.
 
-import { IDLE_PING_SPAN_MS, PING_STRIKES_MAX } from './limits.ts';
+/**
+ * grpc-go: internal/transport/http2_server.go: least span between pings of a client without open
+ * streams.
+ */
+const IDLE_PING_SPAN_MS = 2 * 60 * 60 * 1000;
+
+/** grpc-go: the third strike closes the connection. */
+const PING_STRIKES_MAX = 2;
 
 export interface KeepaliveOptions {
   /** Minimum interval between pings from a client with open streams. */

@@ -12,15 +12,19 @@ import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField } from '../../http2/types.ts';
 import type { CallClient, CallHost, CallStream, SessionServer } from './host.ts';
-import {
-  LOCAL_HELD_BYTES_MIN,
-  LOCAL_SOCKET_BYTES,
-  LOCAL_UNREAD_BYTES_MAX,
-  MESSAGE_PREFIX_BYTES,
-} from './limits.ts';
+import { MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MethodEntry } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { GrpcPeer, LocalCaller } from './types.ts';
+
+/** For in-process calls, messages of this size or more count until they are written out. */
+const LOCAL_HELD_BYTES_MIN = 64 * 1024;
+
+/** The memory of an in-process call's full socket, in Node.js and in the kernel. */
+const LOCAL_SOCKET_BYTES = 256 * 1024;
+
+/** For in-process streams, the unread request bytes allowed, like a receive window. */
+const LOCAL_UNREAD_BYTES_MAX = 64 * 1024;
 
 /** Tracks open calls, for shutdown and counting. */
 export interface LocalCallKeeper {

@@ -19,8 +19,16 @@ import {
 import { type Client, Hold, type Holder } from '../../../lib/base/memory-pool.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import type { CallStream } from './host.ts';
-import { FEED_SLICE_MS, ONE_STEP_BYTES_MAX } from './limits.ts';
 import type { StreamedMessage } from './types.ts';
+
+/** The time that all streamed responses get in one turn. A small request waits for it. */
+const FEED_SLICE_MS = 0.5;
+
+/**
+ * The largest in-memory message that is sent in one step. It is charged in full anyway, so more
+ * steps would only cost time.
+ */
+const ONE_STEP_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Why a message ends before its last byte. The client then discards all of it. */
 export type FeedFailure = 'lost' | 'wrongSize' | 'stalled';

@@ -6,7 +6,13 @@
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
-import { ASSEMBLY_START_BYTES, MESSAGE_PREFIX_BYTES } from './limits.ts';
+import { MESSAGE_PREFIX_BYTES } from './limits.ts';
+
+/**
+ * First buffer for a message that spans frames. It doubles as bytes really arrive, so a peer that
+ * only announces large messages on many streams costs this much each.
+ */
+const ASSEMBLY_START_BYTES = 2 * 1024;
 
 /** The result of `next`. */
 export type ReadStep = 'message' | 'incomplete' | 'tooLarge';

@@ -10,7 +10,7 @@ import { copyToSlab } from '../../../lib/base/slab.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { FIRST_WINDOW_BYTES } from '../../http2/limits.ts';
 import type { DelayedCall } from './delayed-calls.ts';
-import { GATED_WRITE_BYTES_MIN, MESSAGE_PREFIX_BYTES } from './limits.ts';
+import { MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MessageReader } from './message-reader.ts';
 import { OK_TRAILERS, PLAIN_HEADERS, prefixOf, ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
@@ -25,6 +25,9 @@ import type {
   UnaryCall,
   UnaryMethod,
 } from './types.ts';
+
+/** Smaller writes never wait for memory. Their number is limited instead. */
+const GATED_WRITE_BYTES_MIN = 2048;
 
 abstract class OneMessageCall extends ServerCall implements DelayedCall {
   message: Uint8Array = EMPTY_BYTES;

@@ -18,13 +18,7 @@ import type { Upload } from '../../http2/upload.ts';
 import { NOT_IN_WHEEL, type TimedCall } from './deadline-wheel.ts';
 import { isRefusal, openMessage } from './decompress.ts';
 import type { CallHost, CallStream, SessionServer } from './host.ts';
-import {
-  BURST_BYTES_MAX,
-  BURST_FRACTION,
-  MESSAGE_PREFIX_BYTES,
-  PIECED_RESPONSE_BYTES_MIN,
-  SENT_MESSAGE_BYTES_MAX,
-} from './limits.ts';
+import { MESSAGE_PREFIX_BYTES } from './limits.ts';
 import { type FeedFailure, MessageFeed } from './message-feed.ts';
 import { MessageReader } from './message-reader.ts';
 import { type MethodEntry, maybeField } from './request-head.ts';
@@ -41,6 +35,21 @@ import type {
   ServerStreamListener,
   StreamedMessage,
 } from './types.ts';
+
+/** etcd: v3rpc/grpc.go maxSendBytes, math.MaxInt32. It fits in one Buffer, which can hold 4 GiB. */
+const SENT_MESSAGE_BYTES_MAX = 0x7fffffff;
+
+/** Smaller responses are encoded at once, whatever their row count: 2 ms. */
+const PIECED_RESPONSE_BYTES_MIN = 256 * 1024;
+
+/**
+ * A full stream still queues a burst of this size: the events of a few slices of applying. Reading
+ * them from the store again would cost several times as much as sending them.
+ */
+const BURST_BYTES_MAX = 4 * 1024 * 1024;
+
+/** The part of the pool of responses in which bursts are queued, so that they crowd nobody out. */
+const BURST_FRACTION = 1 / 4;
 
 /** The call's parameters from the request head. */
 export interface CallStart {

@@ -1,6 +1,7 @@
 // Parses the grpc-timeout header: up to eight digits and a unit letter.
 
-import { TIMEOUT_DIGITS_MAX } from './limits.ts';
+/** Longest grpc-timeout the specification allows is 8 digits and a unit. */
+const TIMEOUT_DIGITS_MAX = 8;
 
 const DIGIT_0 = 48;
 

@@ -30,7 +30,9 @@ import type { CallAccess } from '../access.ts';
 import type { GrpcCall } from '../grpc/types.ts';
 import { checkDeleteRange, checkTxn, type Refusal } from '../kv-checks.ts';
 import type { KvReader } from '../kv-service.ts';
-import { STORE_RETRY_MS } from '../limits.ts';
+
+/** Delay before retrying a read while a snapshot replaces the store. */
+const STORE_RETRY_MS = 50;
 
 export type Done<T> = (result: T | EtcdError) => void;
 

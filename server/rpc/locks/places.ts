@@ -3,7 +3,12 @@
 // unless one of them succeeded.
 
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
-import { QUEUED_CALLS_MAX } from '../limits.ts';
+
+/**
+ * Calls that wait for a lock, for a leadership, or watch a leader: each holds a watcher, some 2 KB
+ * in all.
+ */
+const QUEUED_CALLS_MAX = 100_000;
 
 interface SharedKey {
   calls: number;

@@ -12,10 +12,15 @@ import { Upload } from '../../http2/upload.ts';
 import type { BidiMethod, GrpcCall, GrpcMethod, RequestCall, ServiceTable } from '../grpc/types.ts';
 import { traitsOf } from '../methods.ts';
 import { FairScheduler } from './fair-scheduler.ts';
-import { ANONYMOUS_BODY_BYTES_MAX, SWEEP_INTERVAL_MS } from './limits.ts';
 import type { MessageKind } from './message-turns.ts';
 import { StreamGuard } from './stream-guard.ts';
 import { Tenant } from './tenant.ts';
+
+/** Interval between sweeps of idle addresses, deleted users and ended streams. */
+const SWEEP_INTERVAL_MS = 1000;
+
+/** Unfinished gRPC requests of callers who have not logged in. A login has a hundred bytes. */
+const ANONYMOUS_BODY_BYTES_MAX = 16 * 1024 * 1024;
 
 export type NamedCall = Pick<GrpcCall, 'metadata' | 'peer'>;
 

@@ -8,24 +8,52 @@ import { ERROR_TABLE, GrpcStatus } from '../../../lib/base/errors.ts';
 import { FairShare } from '../../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { RequestCall } from '../grpc/types.ts';
-import {
-  ACTIVE_MS,
-  COST_UNIT_BYTES,
-  LONE_RUNNING_COST_MAX,
-  PACE_MS,
-  QUEUED_CALL_BYTES,
-  QUIET_MS,
-  REFUSAL_DELAY_MS,
-  REFUSAL_INTERVAL_MS,
-  ROOT_ACTIVE_MS,
-  RUNNING_COST_MAX,
-  TURN_COST,
-  WINDOW_COST,
-  YIELD_MS_MAX,
-  YIELDING_COST,
-} from './limits.ts';
+import { COST_UNIT_BYTES } from './limits.ts';
 import { type MessageKind, MessageTurns } from './message-turns.ts';
 import type { QueuedRequest, RequestKind, Tenant } from './tenant.ts';
+
+/** The cost that one user may start per turn while others are active: about 0.1 ms. */
+export const TURN_COST = 8;
+
+/**
+ * The cost that one user may have in progress, and thus ahead of another's request. A user may also
+ * start this much every PACE_MS, so that a slow disk or network does not starve it.
+ */
+export const WINDOW_COST = 16;
+const PACE_MS = 1;
+
+/**
+ * For this long after a request from an otherwise idle user, backlogged writes start at only
+ * YIELDING_COST per PACE_MS. A busy disk would delay the quiet user in any order.
+ */
+export const QUIET_MS = 250;
+export const YIELDING_COST = 12;
+
+/** The longest that a write yields, so that yielding does not cap a user's throughput. */
+export const YIELD_MS_MAX = 100;
+
+/**
+ * The total cost in progress for all users. It is below the apply lag at which writes are refused.
+ */
+export const RUNNING_COST_MAX = 4096;
+
+/** The limit for a single active user: half of the maximum pending proposals. */
+const LONE_RUNNING_COST_MAX = 50_000;
+
+/** A user counts as active for this long after a request, which covers polling clients. */
+export const ACTIVE_MS = 10_000;
+
+/** The same for root, whose periodic checks must not slow down a lone user all the time. */
+const ROOT_ACTIVE_MS = 1000;
+
+/** The memory of a queued call, excluding its message. */
+const QUEUED_CALL_BYTES = 1024;
+
+/** Interval between batches of delayed refusals. */
+const REFUSAL_INTERVAL_MS = 5;
+
+/** The delay that refusals settle at, however many wait: within any usual timeout. */
+const REFUSAL_DELAY_MS = 1000;
 
 interface DelayedRefusal {
   readonly call: RequestCall;

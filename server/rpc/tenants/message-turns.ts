@@ -3,7 +3,13 @@
 
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { MessageGate, WaitingStream } from '../grpc/types.ts';
-import { COST_UNIT_BYTES, TURN_MESSAGES } from './limits.ts';
+import { COST_UNIT_BYTES } from './limits.ts';
+
+/**
+ * Stream messages of one user in a turn while others are active, under a millisecond of each kind.
+ * Even with turns of 10 ms, that renews 50,000 leases a second.
+ */
+const TURN_MESSAGES = { renewal: 512, other: 64 } as const;
 
 export type MessageKind = keyof typeof TURN_MESSAGES;
 

@@ -4,8 +4,13 @@
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { Labels, MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { QuotaUsage, UserUsage } from '../../../lib/proto/gen/tenants.ts';
-import { LABEL_LENGTH_MAX, LABELS_MAX } from './limits.ts';
 import type { TenantReports } from './tenant-reports.ts';
+
+/** Users and prefixes with series of their own: about a thousand series in all. */
+const LABELS_MAX = 100;
+
+/** A longer user name does not become a label. */
+const LABEL_LENGTH_MAX = 256;
 
 const USER_SERIES = [
   ['requests', 'counter', 'etcd_tenant_requests_total', 'Requests of a user.'],

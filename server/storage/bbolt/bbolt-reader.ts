@@ -8,7 +8,7 @@ import { compareBytes } from '../../../lib/base/bytes.ts';
 import { STORE_READ_BYTES } from '../../../lib/base/limits.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import type { DiskFile } from '../file-system.ts';
-import { DEPTH_MAX, PAGE_BYTES_MAX, PAGE_BYTES_MIN, READ_AHEAD_BYTES } from './limits.ts';
+import { DEPTH_MAX, READ_AHEAD_BYTES } from './limits.ts';
 import {
   BboltError,
   BUCKET_ELEMENT,
@@ -22,6 +22,13 @@ import {
   readU64,
   viewOf,
 } from './page.ts';
+
+/**
+ * Page sizes a reader takes: powers of two; etcd: bbolt looks for the second meta at 1024 * 2^k, k
+ * = 0..15.
+ */
+const PAGE_BYTES_MIN = 1024;
+const PAGE_BYTES_MAX = 1024 << 15;
 
 /** A key and its value: views that stay valid, and keep the block they were read with alive. */
 export type Pair = readonly [key: Uint8Array, value: Uint8Array];

@@ -8,8 +8,11 @@
 // bbolt reads nothing and writes zeros, gives the number of pages of leaves.
 
 import { equalBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
-import { PAGE_BYTES, STREAM_LEAF_BYTES } from './limits.ts';
+import { PAGE_BYTES } from './limits.ts';
 import { ELEMENT_BYTES, META_BYTES, PAGE_HEADER_BYTES, readU64, viewOf, writeU64 } from './page.ts';
+
+/** Blocks share a leaf up to this size, so that about 6 % of a streamed database is padding. */
+const STREAM_LEAF_BYTES = 32 << 10;
 
 export const META_PAGES = 2;
 

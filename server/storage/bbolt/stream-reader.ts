@@ -3,9 +3,15 @@
 
 import { concatBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { BboltReader, leafElement, type Pair, parsePage } from './bbolt-reader.ts';
-import { PAGE_BYTES, STREAM_KEPT_BYTES_MAX } from './limits.ts';
+import { PAGE_BYTES } from './limits.ts';
 import { BboltError, readU64, viewOf } from './page.ts';
 import { META_PAGES, readStreamMark } from './stream-layout.ts';
+
+/**
+ * Maximum buffered bytes of a stream: one leaf, or the small buckets and branches. Ten million
+ * leases fit.
+ */
+const STREAM_KEPT_BYTES_MAX = 1 << 30;
 
 export class BboltStreamReader {
   readonly #onPair: (pair: Pair) => void;

@@ -5,11 +5,14 @@ import { assert, at, must } from '../../../lib/base/assert.ts';
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { Block } from '../blocks/block.ts';
 import { type BucketSource, bucketValue, encodeMetas } from './bbolt-writer.ts';
-import { BRANCH_CHILDREN_MIN, DEPTH_MAX, PAGE_BYTES, STREAM_CHUNK_BYTES } from './limits.ts';
+import { DEPTH_MAX, PAGE_BYTES, STREAM_CHUNK_BYTES } from './limits.ts';
 import { BUCKET_ELEMENT } from './page.ts';
 import { PageBuffer } from './page-buffer.ts';
 import { LeafCounter, META_PAGES, writeStreamMark } from './stream-layout.ts';
 import { TreeBuilder } from './tree-builder.ts';
+
+/** Leaves for each branch page over all levels, at least: a page holds 120 revisions as keys. */
+const BRANCH_CHILDREN_MIN = 100;
 
 /** The LeafCounter's totals for the blocks to be written. */
 export interface StreamPlan {

@@ -6,9 +6,14 @@
 
 import { must } from '../../../lib/base/assert.ts';
 import { compareBytes } from '../../../lib/base/bytes.ts';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { BboltError, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './page.ts';
 import { inlineLeaf, type PageBuffer } from './page-buffer.ts';
+
+/** A key beyond this is refused; bbolt: MaxKeySize. */
+const KEY_BYTES_MAX = 32768;
+
+/** A value beyond this is refused; bbolt allows 2^31 - 2, no etcd request comes near this. */
+const VALUE_BYTES_MAX = 1 << 30;
 
 /** A finished tree: a root page, or a leaf small enough to store inline. */
 export type BuiltTree =

@@ -9,7 +9,15 @@ import { concatBytes } from '../../../lib/base/bytes.ts';
 import { isBefore } from '../../../lib/base/revision-key.ts';
 import type { BlockEntry } from './block.ts';
 import { EntryList } from './entry-list.ts';
-import { PAGE_ENTRIES, PAGE_MEMORY_BYTES, UNSAVED_BLOCK_BYTES_MAX } from './limits.ts';
+
+/** Entries of a directory page, which is written whole when one of its blocks changes. */
+export const PAGE_ENTRIES = 128;
+
+/** The memory of one page: its entries of 44 bytes, and the objects that hold them. */
+const PAGE_MEMORY_BYTES = 48 * PAGE_ENTRIES;
+
+/** The last page is saved early when its blocks have this size, since a start reads them. */
+const UNSAVED_BLOCK_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Pages ascend by id as they do by revision. */
 export interface DirectoryPage {

@@ -3,7 +3,10 @@
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { TOMBSTONE_KEY_BYTES, writeRevisionKey } from '../../../lib/base/revision-key.ts';
 import { Block, END_BYTES, TRAILER_BYTES } from './block.ts';
-import { BLOCK_BYTES_MAX, BLOCK_RECORDS_ENOUGH, SMALL_BLOCK_BYTES } from './limits.ts';
+import { BLOCK_BYTES_MAX, SMALL_BLOCK_BYTES } from './limits.ts';
+
+/** This many records amortize the call, so such a block ends at half that size. */
+const BLOCK_RECORDS_ENOUGH = 16;
 
 export class BlockPacker {
   readonly #emit: (block: Block) => void;

@@ -3,7 +3,9 @@
 
 import { assert } from '../../../lib/base/assert.ts';
 import { isBefore } from '../../../lib/base/revision-key.ts';
-import { KEEP_GROUP_MAINS } from './limits.ts';
+
+/** Main revisions in one group of a keep set. With a sub revision of 32 bits they fit a double. */
+const KEEP_GROUP_MAINS = 4096;
 
 const TWO_32 = 0x1_0000_0000;
 

@@ -3,7 +3,9 @@
 
 import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { FILE_CLOCK_MS } from './limits.ts';
+
+/** Twice the longest tick of the clock from which Linux takes modification times. */
+const FILE_CLOCK_MS = 20;
 
 export class NewestFiles {
   readonly #directory: string;

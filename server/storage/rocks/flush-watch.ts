@@ -9,7 +9,13 @@ import { setTimeout } from '../../../lib/process/real-timers.ts';
 import type { WatchedStore } from './compression-watch.ts';
 import { storeReserveBytes } from './generations/reserve.ts';
 import { stepBytesWithin } from './generations/tuning.ts';
-import { EARLY_FLUSH_BYTES, FLUSH_WATCH_MS, SPARE_FLUSHES } from './limits.ts';
+
+/** A memtable of this size is flushed if less than that was written in the last interval. */
+const EARLY_FLUSH_BYTES = 16 * 1024 * 1024;
+const FLUSH_WATCH_MS = 10_000;
+
+/** An early flush or a larger one takes up to this many flushes of space, for a table and logs. */
+const SPARE_FLUSHES = 3;
 
 export class FlushWatch {
   readonly #store: WatchedStore;

@@ -33,7 +33,7 @@ import { KeptCheckpoint } from './generations/index-checkpoint.ts';
 import { LiveCheckpoint, type PendingCheckpoint } from './generations/live-checkpoint.ts';
 import { canCompact } from './generations/native-compaction.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
-import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS, UNLIMITED_TRAINING_BYTES } from './limits.ts';
+import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { GenerationDirectory, type StoreCheck } from './opening/generation-directory.ts';
 import { STAT_KEY } from './own-keys.ts';
@@ -44,6 +44,9 @@ import { RevisionReader } from './records/revision-reader.ts';
 import { StagedRevisions } from './records/staged-revisions.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
 import { Replacer } from './replacer.ts';
+
+/** The extra memory without a limit on samples, when each background job holds its whole table. */
+const UNLIMITED_TRAINING_BYTES = 256 * 1024 * 1024;
 
 export interface RocksBackendOptions {
   /** The directory of generations: `<data-dir>/member/rocks`. */

@@ -10,15 +10,25 @@ import type { ScrubFinding } from '../../../lib/proto/gen/disk.ts';
 import { RECHECK_PAUSE_MS } from '../../repair/limits.ts';
 import type { ScrubRecord } from '../disk-records.ts';
 import { damageOf, StoreFatalError } from '../rocks/errors.ts';
-import {
-  CHECK_PAUSE_FACTOR,
-  SCRUB_DELAY_MS,
-  SCRUB_PAUSE_FACTOR,
-  SCRUB_PAUSE_MS_MAX,
-  SCRUB_POLL_MS,
-  SCRUB_SAVE_MS,
-} from './limits.ts';
+import { CHECK_PAUSE_FACTOR } from './limits.ts';
 import type { FileCheck, Pause, ScrubbedStore } from './scrubbed-store.ts';
+
+/** A scheduled scrub rests this many times as long as it works, and so takes 2 % of one core. */
+const SCRUB_PAUSE_FACTOR = 49;
+
+/** Caps the pause, so that a step delayed by other work does not stall a pass for minutes. */
+const SCRUB_PAUSE_MS_MAX = 5000;
+
+/** How often the scrubber looks for new tables and for a pass that is due. */
+const SCRUB_POLL_MS = 1000;
+
+/**
+ * Minimum delay before a pass after a start, while the member catches up, or after a failed pass.
+ */
+const SCRUB_DELAY_MS = 60_000;
+
+/** A restart repeats at most this much of a pass. */
+const SCRUB_SAVE_MS = 5000;
 
 const COLUMNS = ['revisions', 'meta'] as const;
 const PARTS: readonly string[] = [...COLUMNS, 'files'];

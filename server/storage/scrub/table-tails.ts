@@ -5,7 +5,9 @@
 import { open, readdir } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { freeBuffers } from '../rocks/free-buffers.ts';
-import { TABLE_TAIL_BYTES } from './limits.ts';
+
+/** Covers the index, properties and footer of the largest table. */
+const TABLE_TAIL_BYTES = 1024 * 1024;
 
 /** The last bytes of a complete table. RocksDB: kBlockBasedTableMagicNumber. */
 const MAGIC: Buffer = Buffer.from('f7cff485b741e288', 'hex');

@@ -11,7 +11,12 @@ import { decodeSnapFile, SnapError } from '../snap/snap-file.ts';
 import { RecordType } from '../wal/record-encoder.ts';
 import { RecordReader, type RecordReaderOptions } from '../wal/record-reader.ts';
 import { WalError } from '../wal/wal-error.ts';
-import { SCRUB_AHEAD_BYTES, SCRUB_SLICE_BYTES } from './limits.ts';
+
+/** Bytes of a file verified in one turn of the event loop: a millisecond or two. */
+const SCRUB_SLICE_BYTES = 256 * 1024;
+
+/** Read ahead on the thread pool. The readers on the event loop take up to 1 MiB at once. */
+const SCRUB_AHEAD_BYTES = 3 * 1024 * 1024;
 
 /** Yields the offset reached, and returns the problem, if any. */
 type FileSteps = Generator<number, string | undefined>;

@@ -5,7 +5,9 @@ import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { RevisionKeyScratch } from '../../../lib/base/revision-key.ts';
 import type { ColumnName } from '../rocks/generations/generation.ts';
 import type { RocksBackend } from '../rocks/rocks-backend.ts';
-import { SCRUB_ROWS } from './limits.ts';
+
+/** Rows verified in one step. Their values stay inside RocksDB, so large ones take no memory. */
+const SCRUB_ROWS = 128;
 
 /** Yields the key to resume from after each step. Throws StoreFatalError on damage. */
 export async function* verifyRecords(

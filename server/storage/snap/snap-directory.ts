@@ -5,7 +5,6 @@ import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Snapshot } from '../../raft/types.ts';
 import { type DiskDone, type DiskFile, type FileSystem, syncDirectory } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
-import { SNAP_FILE_BYTES_MAX, SNAP_FILE_COUNT_MAX } from './limits.ts';
 import {
   decodeSnapFile,
   encodeSnapFile,
@@ -16,6 +15,12 @@ import {
   snapDatabaseName,
   snapName,
 } from './snap-file.ts';
+
+/** `.snap` files kept; etcd: --max-snapshots, DefaultMaxSnapshots. */
+const SNAP_FILE_COUNT_MAX = 5;
+
+/** A `.snap` file larger than this is refused: it holds membership and voters, not data. */
+const SNAP_FILE_BYTES_MAX = 512 << 20;
 
 /** A snapshot as recorded in the WAL. */
 export interface KnownSnapshot {

@@ -3,7 +3,12 @@
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { sizeId, sizeUint64, writeId, writeUint64 } from '../../../lib/proto/writer.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
-import { ENCODE_BUFFER_BYTES, ENCODE_BUFFER_KEEP_BYTES } from './limits.ts';
+
+/** Size the encode buffer starts with: a batch of a few hundred entries of usual size. */
+const ENCODE_BUFFER_BYTES = 256 << 10;
+
+/** The encode buffer returns to its first size after a record made it grow beyond this. */
+const ENCODE_BUFFER_KEEP_BYTES = 4 << 20;
 
 /** walpb record types. */
 export const RecordType = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;

@@ -4,9 +4,18 @@ import { readWord } from '../../../lib/base/bytes.ts';
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import type { DiskFile } from '../file-system.ts';
-import { READ_BLOCK_BYTES, RECORD_BYTES_MAX, SECTOR_BYTES } from './limits.ts';
+import { READ_BLOCK_BYTES } from './limits.ts';
 import { RecordType } from './record-encoder.ts';
 import { WalError } from './wal-error.ts';
+
+/**
+ * A longer record is damage, not a write torn by a crash: the 8 bytes of a length lie in one
+ * sector, which is on disk whole or not at all.
+ */
+const RECORD_BYTES_MAX = 1 << 30;
+
+/** Torn writes are recognised by whole sectors of zeros; etcd: server/storage/wal/decoder.go. */
+const SECTOR_BYTES = 512;
 
 // walpb.Record is parsed by hand because gen/wal.ts would allocate a view for each record's data.
 const TYPE_TAG = 8;

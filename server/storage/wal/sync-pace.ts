@@ -4,7 +4,18 @@
 // on fast disks.
 //
 // Only fsyncs on the loop are measured, since pool timings include scheduling delays.
-import { LOOP_SYNC_MS_MAX, LOOP_SYNC_PROBE_EVERY } from './limits.ts';
+
+/**
+ * A disk with slower typical fsyncs is synced only on the thread pool. Its two thread switches take
+ * 0.05 ms on an idle machine, and a sixth of a lone write's processor time on a busy virtual one.
+ * This blocks the loop no longer than a slice of a compaction does.
+ */
+export const LOOP_SYNC_MS_MAX: number = 2;
+
+/**
+ * On a slower disk, one in this many lone fsyncs still runs on the loop, to measure the disk again.
+ */
+export const LOOP_SYNC_PROBE_EVERY: number = 256;
 
 /** Weight of the newest sync: two slow ones in a row, or one in a few, end syncing on the loop. */
 const NEWEST_WEIGHT = 1 / 8;

@@ -15,14 +15,7 @@ import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { createLog } from './create-log.ts';
-import {
-  AVERAGED_WRITES,
-  BULK_WRITE_BYTES,
-  FILL_LEAD_BYTES,
-  SEGMENT_SIZE_BYTES,
-  SLOW_SYNC_MS,
-  WRITE_BYTES_MAX,
-} from './limits.ts';
+import { SEGMENT_SIZE_BYTES } from './limits.ts';
 import { isLogEnd, type LogContents, type LogStart, readLog } from './read-log.ts';
 import { RecordEncoder, RecordType } from './record-encoder.ts';
 import { repairLog } from './repair-log.ts';
@@ -34,6 +27,27 @@ import { SyncPace } from './sync-pace.ts';
 import { type DurableDone, SyncQueue } from './sync-queue.ts';
 import { encodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-messages.ts';
 import { type FillTarget, ZeroFiller } from './zero-filler.ts';
+
+/**
+ * Records are gathered up to this much before they are written: one write for any usual batch,
+ * bounded memory for a huge one.
+ */
+const WRITE_BYTES_MAX = 1 << 20;
+
+/** Zeros ahead of the log: room for a thousand small writes, and little to write at once. */
+const FILL_LEAD_BYTES = 4 << 20;
+
+/**
+ * Writes of this size on average get no zeros: dozens of clients share the 0.06 ms that zeros would
+ * save a sync, and the log would be written twice.
+ */
+const BULK_WRITE_BYTES = 8 << 10;
+
+/** Writes in that average: a busy log has a few small ones between its large ones. */
+const AVERAGED_WRITES = 32;
+
+/** A sync slower than this is worth a log line; etcd: warnSyncDuration. */
+const SLOW_SYNC_MS = 1000;
 
 export interface WalMetrics {
   /** One sync, cuts included. */

@@ -4,8 +4,19 @@
 // The zeros are written by small synchronous writes between turns of the event loop, not on the
 // thread pool: a write in flight on another thread could land on records appended meanwhile.
 import type { Logger } from '../../../lib/base/logger.ts';
-import { FILL_ROUND_BYTES, FILL_SLICE_BYTES } from './limits.ts';
 import type { Segment } from './segment.ts';
+
+/**
+ * One write of zeros ahead of the log: about 45 us on the main thread, well under one turn of a
+ * busy loop.
+ */
+const FILL_SLICE_BYTES = 256 << 10;
+
+/**
+ * Zeros are synced after this many bytes, so that an append's own sync never waits for more of
+ * them.
+ */
+const FILL_ROUND_BYTES = 512 << 10;
 
 const ZEROS: Uint8Array = new Uint8Array(FILL_SLICE_BYTES);
 

@@ -6,9 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { createKeyValue, encodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import * as rpc from '../../../lib/proto/gen/rpc.ts';
 import { type JsonMessage, jsonMessage } from '../../../lib/proto/json/descriptor.ts';
-import { JsonPrinter } from '../../../lib/proto/json/json-printer.ts';
+import { JsonPrinter, PRINTED_CHARS_AT_ONCE } from '../../../lib/proto/json/json-printer.ts';
 import { JsonReader } from '../../../lib/proto/json/json-reader.ts';
-import { PRINTED_CHARS_AT_ONCE } from '../../../lib/proto/json/limits.ts';
 
 const header = { clusterId: 2n ** 64n - 1n, memberId: 1n, revision: 0, raftTerm: 3 };
 

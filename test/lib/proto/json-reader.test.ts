@@ -4,8 +4,8 @@
 // with etcd does not work here.
 import { describe, expect, it } from 'vitest';
 import { jsonMessage } from '../../../lib/proto/json/descriptor.ts';
-import { JsonReader } from '../../../lib/proto/json/json-reader.ts';
-import { JSON_DEPTH_MAX, JSON_VALUES_MAX } from '../../../lib/proto/json/limits.ts';
+import { JSON_VALUES_MAX, JsonReader } from '../../../lib/proto/json/json-reader.ts';
+import { JSON_DEPTH_MAX } from '../../../lib/proto/json/syntax.ts';
 
 const reader = new JsonReader();
 

@@ -9,10 +9,10 @@ import { BucketError } from '../../../lib/bucket/bucket.ts';
 import {
   BASE_AGE_MS_MAX,
   BASE_RETRY_MS,
-  RETENTION_CHECK_MS,
   VERIFY_INTERVAL_MS,
-} from '../../../server/archive/limits.ts';
+} from '../../../server/archive/base-keeper.ts';
 import { recentLogLimits } from '../../../server/archive/recent-log.ts';
+import { RETENTION_CHECK_MS } from '../../../server/archive/surveyor.ts';
 import { ArchiveWorld, settle } from './archive-world.ts';
 
 const DAY_MS = BASE_AGE_MS_MAX;

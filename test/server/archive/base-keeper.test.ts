@@ -4,12 +4,13 @@
 import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
-import { BaseKeeper, type ChainBases } from '../../../server/archive/base-keeper.ts';
 import {
   BASE_RETRY_MS,
+  BaseKeeper,
+  type ChainBases,
   VERIFY_FIRST_RETRY_MS,
   VERIFY_RETRY_MS,
-} from '../../../server/archive/limits.ts';
+} from '../../../server/archive/base-keeper.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
 import type { Verdict } from '../../../server/archive/verify-base.ts';
 import { MemoryBucket } from '../../support/memory-bucket.ts';

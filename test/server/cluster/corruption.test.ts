@@ -3,8 +3,11 @@
 // that nobody hears of.
 import { describe, expect, it } from 'vitest';
 import { isOwnOfQuorum, type PeerHash } from '../../../server/cluster/corruption.ts';
-import { RECOVERIES_MAX, RECOVERY_SPAN_MS } from '../../../server/cluster/limits.ts';
-import { MemberRecovery } from '../../../server/cluster/member-recovery.ts';
+import {
+  MemberRecovery,
+  RECOVERIES_MAX,
+  RECOVERY_SPAN_MS,
+} from '../../../server/cluster/member-recovery.ts';
 
 const OWN = { hash: 7, revision: 10, compactRevision: 3 };
 

@@ -12,7 +12,7 @@ import {
 import { FLAG_GROUPS } from '../../../server/config/flag-table.ts';
 import { FLAGS, FlagValues } from '../../../server/config/flag-values.ts';
 import { BACKEND_BATCH_LIMIT_MAX } from '../../../server/config/limits.ts';
-import { COMMIT_ENTRIES_MAX } from '../../../server/node/limits.ts';
+import { COMMIT_ENTRIES_MAX } from '../../../server/node/store-commits.ts';
 
 function load(args: readonly string[], sources: Partial<LoadSources> = {}): LoadOutcome {
   return loadConfig({

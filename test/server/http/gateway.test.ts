@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { WebSocket } from 'ws';
 import { GrpcStatus } from '../../../lib/base/errors.ts';
 import * as rpc from '../../../lib/proto/gen/rpc.ts';
-import { PRINTED_CHARS_AT_ONCE } from '../../../lib/proto/json/limits.ts';
+import { PRINTED_CHARS_AT_ONCE } from '../../../lib/proto/json/json-printer.ts';
 import type { ErrorForm } from '../../../server/http/gateway/errors.ts';
 import { Gateway } from '../../../server/http/gateway/gateway.ts';
 import type {

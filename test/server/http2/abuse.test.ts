@@ -5,7 +5,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { Flag, FrameType } from '../../../server/http2/frames.ts';
-import { OUTPUT_BYTES_MAX, OUTPUT_HIGH_BYTES } from '../../../server/http2/limits.ts';
+import { OUTPUT_HIGH_BYTES } from '../../../server/http2/limits.ts';
+import { OUTPUT_BYTES_MAX } from '../../../server/http2/sender.ts';
 import { ErrorCode } from '../../../server/http2/types.ts';
 import { threadTimeMs } from '../../support/thread-time.ts';
 import {

@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { concatBytes } from '../../../lib/base/bytes.ts';
 import { Flag, FrameType } from '../../../server/http2/frames.ts';
-import { STREAM_QUEUE_HIGH_BYTES } from '../../../server/http2/limits.ts';
+import { STREAM_QUEUE_HIGH_BYTES } from '../../../server/http2/sender.ts';
 import { Stream } from '../../../server/http2/stream.ts';
 import { frame, Peer, RESPONSE_HEADERS, setting, TRAILERS_OK, uint32 } from './peer.ts';
 

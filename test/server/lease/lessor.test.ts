@@ -10,8 +10,8 @@ import {
   type LeaseList,
   Lessor,
   minLeaseTtlSeconds,
+  WALK_STEP_KEYS,
 } from '../../../server/lease/lessor.ts';
-import { WALK_STEP_KEYS } from '../../../server/lease/limits.ts';
 import { LeaseMetrics } from '../../../server/lease/metrics.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 

@@ -12,11 +12,12 @@ import type { Clock } from '../../../lib/base/clock.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { FrameType } from '../../../server/http2/frames.ts';
 import { listen } from '../../../server/listen/listen.ts';
-import { GrpcServer, type GrpcServerOptions } from '../../../server/rpc/grpc/grpc-server.ts';
 import {
   DEFAULT_KEEPALIVE_INTERVAL_MS,
   DEFAULT_KEEPALIVE_TIMEOUT_MS,
-} from '../../../server/rpc/grpc/limits.ts';
+  GrpcServer,
+  type GrpcServerOptions,
+} from '../../../server/rpc/grpc/grpc-server.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { BYTES, RAW, SYSTEM_CLOCK } from '../rpc/grpc/grpc-harness.ts';
 import { FIXTURES, portOf } from './listen-harness.ts';

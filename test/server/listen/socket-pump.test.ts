@@ -4,8 +4,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { RESUMED_WRITES_MAX } from '../../../server/listen/limits.ts';
-import { SocketPump } from '../../../server/listen/socket-pump.ts';
+import { RESUMED_WRITES_MAX, SocketPump } from '../../../server/listen/socket-pump.ts';
 
 it('lets the loop turn between writes to a socket that always has room', async () => {
   const pump = new SocketPump();

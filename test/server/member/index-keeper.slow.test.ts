@@ -3,13 +3,13 @@
 // and time that is stepped. A failure means slow restarts, or a member busy with checkpoints.
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { IndexKeeper } from '../../../server/member/components/index-keeper.ts';
 import {
   CHECKPOINT_AT_STOP_MS_MAX,
   CHECKPOINT_AT_STOP_WITHIN_MS,
   CHECKPOINT_RECORDS_MIN,
   HASHED_KEYS_PER_TURN,
-} from '../../../server/member/components/limits.ts';
+  IndexKeeper,
+} from '../../../server/member/components/index-keeper.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { StoreFatalError } from '../../../server/storage/rocks/errors.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';

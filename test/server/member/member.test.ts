@@ -38,7 +38,7 @@ import {
   encodeTxnRequest,
   type RangeResponse,
 } from '../../../lib/proto/gen/rpc.ts';
-import { CLIENT_EXPORTS_MAX } from '../../../server/storage/limits.ts';
+import { CLIENT_EXPORTS_MAX } from '../../../server/storage/snapshot-export.ts';
 import { deleteOf, putOf, putOp, rangeOf } from '../../support/apply-harness.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { MemberProcess } from '../../support/member-process.ts';

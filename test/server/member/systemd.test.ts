@@ -8,8 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type LogFields, type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import { connectServiceManager } from '../../../server/host/systemd.ts';
-import { JournalOutput } from '../../../server/log/journal.ts';
-import { JOURNAL_MESSAGE_BYTES_MAX } from '../../../server/log/limits.ts';
+import { JOURNAL_MESSAGE_BYTES_MAX, JournalOutput } from '../../../server/log/journal.ts';
 import { DatagramReceiver } from '../../support/datagram-receiver.ts';
 
 let folder: string;

@@ -7,8 +7,8 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { at } from '../../../lib/base/assert.ts';
 import { compareBytes, concatBytes, equalBytes } from '../../../lib/base/bytes.ts';
+import { ARENA_CHUNK_BYTES, ARENA_OWN_CHUNK_BYTES } from '../../../server/mvcc/arena-blocks.ts';
 import { KeyArena } from '../../../server/mvcc/key-arena.ts';
-import { ARENA_CHUNK_BYTES, ARENA_OWN_CHUNK_BYTES } from '../../../server/mvcc/limits.ts';
 
 const SIZES = [
   0,

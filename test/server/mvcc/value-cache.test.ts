@@ -4,8 +4,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { equalBytes } from '../../../lib/base/bytes.ts';
-import { VALUE_CACHE_ITEM_BYTES_MAX, VALUE_CACHE_SLOTS } from '../../../server/mvcc/limits.ts';
-import { ValueCache } from '../../../server/mvcc/value-cache.ts';
+import {
+  VALUE_CACHE_ITEM_BYTES_MAX,
+  VALUE_CACHE_SLOTS,
+  ValueCache,
+} from '../../../server/mvcc/value-cache.ts';
 
 function makeValue(main: number, sub: number): Uint8Array {
   return new TextEncoder().encode(`${main}.${sub}`.padEnd(50, '.'));

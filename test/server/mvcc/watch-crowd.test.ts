@@ -4,11 +4,9 @@
 import { expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { Prng } from '../../../lib/base/prng.ts';
-import {
-  WATCH_STEP_CANDIDATES,
-  WATCH_STEP_DELIVERIES,
-  WATCH_STEP_WATCHERS,
-} from '../../../server/mvcc/limits.ts';
+import { WATCH_STEP_WATCHERS } from '../../../server/mvcc/limits.ts';
+import { WATCH_STEP_CANDIDATES } from '../../../server/mvcc/watch/catch-up-order.ts';
+import { WATCH_STEP_DELIVERIES } from '../../../server/mvcc/watch/watch-catch-up.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { openStore, put } from '../../support/mvcc-harness.ts';
 import { RecordingSink, request } from './watch-harness.ts';

@@ -6,14 +6,13 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
-  HELD_EVENTS_BYTES_MAX,
-  HELD_WATCHERS_MIN,
   LONG_WATCHED_BYTES_MAX,
-  NOTIFIED_PAIRS_MAX,
   WATCH_STEP_RECORDS,
   WATCHER_BYTES,
 } from '../../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
+import { HELD_EVENTS_BYTES_MAX } from '../../../server/mvcc/watch/held-events.ts';
+import { HELD_WATCHERS_MIN, NOTIFIED_PAIRS_MAX } from '../../../server/mvcc/watch/watch-hub.ts';
 import type { WatchResponse, WatchSink } from '../../../server/mvcc/watch/watch-types.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { compact, openStore, plain, put, remove } from '../../support/mvcc-harness.ts';

@@ -12,7 +12,7 @@ import {
   encodeTxnRequest,
 } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
-import { APPLY_SLICE_MS } from '../../../server/node/limits.ts';
+import { APPLY_SLICE_MS } from '../../../server/node/apply-queue.ts';
 import {
   compareOf,
   deleteOf,

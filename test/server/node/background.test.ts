@@ -7,17 +7,16 @@ import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
-import { PINNED_BYTES_MIN, PINNED_MS_MAX } from '../../../server/mvcc/limits.ts';
+import { PINNED_BYTES_MIN, PINNED_MS_MAX } from '../../../server/mvcc/revision-pins.ts';
 import type { WatchResponse } from '../../../server/mvcc/watch/watch-types.ts';
-import {
-  BACKGROUND_SLICE_MS,
-  COMPACTION_SLICE_MS_MAX,
-  COMPACTION_STEP_RECORDS,
-  HOUSEWORK_SLICE_MS,
-} from '../../../server/node/limits.ts';
+import { BACKGROUND_SLICE_MS, HOUSEWORK_SLICE_MS } from '../../../server/node/limits.ts';
 import { createNodeMetrics } from '../../../server/node/metrics.ts';
 import { Background } from '../../../server/node/work/background.ts';
 import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
+import {
+  COMPACTION_SLICE_MS_MAX,
+  COMPACTION_STEP_RECORDS,
+} from '../../../server/node/work/compactions.ts';
 import { ApplyWorld } from '../../support/apply-harness.ts';
 import { compact, hashKv } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';

@@ -5,8 +5,7 @@
 
 import { expect, it } from 'vitest';
 import { noteAccepted } from '../../../lib/process/accepted-connections.ts';
-import { ARRIVING_SLICE_INTERVAL_MS } from '../../../server/node/limits.ts';
-import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
+import { ARRIVING_SLICE_INTERVAL_MS, CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';
 import { openStore, put, remove } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';

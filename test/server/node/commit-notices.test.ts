@@ -3,8 +3,7 @@
 // stepped. A failure means messages for nothing, or watchers of other members that see an event
 // late.
 import { describe, expect, it } from 'vitest';
-import { CommitNotices } from '../../../server/node/commit-notices.ts';
-import { COMMIT_NOTICE_HOLD_MS } from '../../../server/node/limits.ts';
+import { COMMIT_NOTICE_HOLD_MS, CommitNotices } from '../../../server/node/commit-notices.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 class World {

@@ -4,8 +4,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { decodeConfChange } from '../../../lib/proto/gen/raft.ts';
-import { ConfChanges } from '../../../server/node/conf-changes.ts';
-import { PENDING_CONF_CHANGES_MAX } from '../../../server/node/limits.ts';
+import { ConfChanges, PENDING_CONF_CHANGES_MAX } from '../../../server/node/conf-changes.ts';
 import { ConfChangeType } from '../../../server/raft/types.ts';
 
 let isTaken: boolean;

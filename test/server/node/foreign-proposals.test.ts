@@ -13,8 +13,10 @@ import {
 import { memberContext, newMember } from '../../../server/cluster/member.ts';
 import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { createRaftMembership } from '../../../server/member/components/raft-membership.ts';
-import { FOREIGN_COMMANDS_MAX } from '../../../server/node/limits.ts';
-import { ForeignProposals } from '../../../server/node/propose/foreign-proposals.ts';
+import {
+  FOREIGN_COMMANDS_MAX,
+  ForeignProposals,
+} from '../../../server/node/propose/foreign-proposals.ts';
 import { EntryType, MessageType } from '../../../server/raft/types.ts';
 import { V2Store } from '../../../server/v2/store.ts';
 import { SimBackend } from '../../sim/sim-backend.ts';

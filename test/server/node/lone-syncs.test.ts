@@ -2,7 +2,7 @@
 // whose log notes what it was told. A failure means a loop that stands still for a disk while
 // others wait, or a lone client that pays for threads.
 import { expect, it } from 'vitest';
-import { LONE_TURNS_MIN } from '../../../server/node/limits.ts';
+import { LONE_TURNS_MIN } from '../../../server/node/ready-loop.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
 function putAlone(world: NodeWorld): boolean | undefined {

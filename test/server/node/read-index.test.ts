@@ -3,8 +3,7 @@
 // stale reads, or reads that hang.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { EtcdError } from '../../../lib/base/errors.ts';
-import { READ_INDEX_RETRY_MS } from '../../../server/node/limits.ts';
-import { ReadIndexQueue } from '../../../server/node/read/read-index.ts';
+import { READ_INDEX_RETRY_MS, ReadIndexQueue } from '../../../server/node/read/read-index.ts';
 
 const TIMEOUT_MS = 7000;
 

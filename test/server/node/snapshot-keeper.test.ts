@@ -4,17 +4,16 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { SnapshotKeeper } from '../../../server/node/duties/snapshot-keeper.ts';
 import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
   LONE_CATCHUP_BYTES,
   LONE_CATCHUP_ENTRIES,
+  SnapshotKeeper,
   STREAMED_LOG_BYTES_MAX,
-} from '../../../server/node/limits.ts';
-import { ENTRY_MEMORY_BYTES } from '../../../server/raft/limits.ts';
+} from '../../../server/node/duties/snapshot-keeper.ts';
 import { MemoryLog } from '../../../server/raft/memory-log.ts';
-import { RawNode } from '../../../server/raft/raw-node.ts';
+import { ENTRY_MEMORY_BYTES, RawNode } from '../../../server/raft/raw-node.ts';
 import { EMPTY_HARD_STATE } from '../../../server/raft/restart.ts';
 import type { Entry } from '../../../server/raft/types.ts';
 import { EMPTY_CONF_STATE } from '../../support/empty-conf-state.ts';

@@ -1,8 +1,8 @@
 // Goal: applied entries become batches of the store as seldom as allowed, and each batch says how
 // far it goes. Method: a node over memory whose process dies at the moments in question.
 import { describe, expect, it } from 'vitest';
-import { COMMIT_BYTES_MAX, COMMIT_ENTRIES_MAX } from '../../../server/node/limits.ts';
 import type { NodeOptions } from '../../../server/node/node-deps.ts';
+import { COMMIT_BYTES_MAX, COMMIT_ENTRIES_MAX } from '../../../server/node/store-commits.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
 const INTERVAL_MS = 70;

@@ -16,15 +16,15 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { WatchLag } from '../../../server/mvcc/watch/watch-lag.ts';
+import { BACKGROUND_SLICE_MS } from '../../../server/node/limits.ts';
 import {
-  BACKGROUND_SLICE_MS,
   LAGGING_KEYS_MS,
   PACED_SMALL_WRITES_MIN,
   PACED_TURN_BYTES,
   PACED_WRITES_MAX,
   PACING_MS,
-} from '../../../server/node/limits.ts';
-import { WritePacer } from '../../../server/node/propose/write-pacer.ts';
+  WritePacer,
+} from '../../../server/node/propose/write-pacer.ts';
 import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';

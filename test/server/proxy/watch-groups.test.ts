@@ -3,7 +3,7 @@
 // events for a user who may not read them, or a watch for each client at the members.
 import { setImmediate as settle } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { PERMISSION_READS_MAX } from '../../../server/proxy/limits.ts';
+import { PERMISSION_READS_MAX } from '../../../server/proxy/grpc/permission-reads.ts';
 import { type Member, WatchRig } from './watch-rig.ts';
 
 const CROWD = 3 * PERMISSION_READS_MAX;

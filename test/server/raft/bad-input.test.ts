@@ -9,10 +9,10 @@ import { AssertionError } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { resolveConfig } from '../../../server/raft/config.ts';
 import { InvalidRaftStateError } from '../../../server/raft/errors.ts';
-import { MAX_PENDING_READS } from '../../../server/raft/limits.ts';
 import { MemoryLog } from '../../../server/raft/memory-log.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { RawNode } from '../../../server/raft/raw-node.ts';
+import { MAX_PENDING_READS } from '../../../server/raft/read-only.ts';
 import { EMPTY_HARD_STATE, type InitialState } from '../../../server/raft/restart.ts';
 import type { IgnoredReason } from '../../../server/raft/step-result.ts';
 import {

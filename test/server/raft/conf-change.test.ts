@@ -4,8 +4,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
-import { applyChange, confStateProblem } from '../../../server/raft/conf-change.ts';
-import { MAX_COMMITTED_PER_READY, MAX_MEMBERS } from '../../../server/raft/limits.ts';
+import { applyChange, confStateProblem, MAX_MEMBERS } from '../../../server/raft/conf-change.ts';
+import { MAX_COMMITTED_PER_READY } from '../../../server/raft/log.ts';
 import { Members } from '../../../server/raft/members.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { MessageType } from '../../../server/raft/types.ts';

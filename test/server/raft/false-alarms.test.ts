@@ -1,8 +1,7 @@
 // Refused connections are believed until a member that refused them turns out to be alive. A
 // failure means needless elections, or a failover that is needlessly slow.
 import { expect, it } from 'vitest';
-import { FalseAlarms } from '../../../server/raft/false-alarms.ts';
-import { WARY_ELECTION_TIMEOUTS } from '../../../server/raft/limits.ts';
+import { FalseAlarms, WARY_ELECTION_TIMEOUTS } from '../../../server/raft/false-alarms.ts';
 
 function afterRefusal(before: string, ticks: number, after: string): FalseAlarms {
   const alarms = new FalseAlarms(10);

@@ -4,8 +4,7 @@
 // proposals turn up long after their clients were told that they failed.
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
-import { HeldProposals } from '../../../server/raft/held-proposals.ts';
-import { HELD_PROPOSAL_BYTES_MAX } from '../../../server/raft/limits.ts';
+import { HELD_PROPOSAL_BYTES_MAX, HeldProposals } from '../../../server/raft/held-proposals.ts';
 import { newDraft, unplacedEntry } from '../../../server/raft/messages.ts';
 import { EntryType, type Message, MessageType } from '../../../server/raft/types.ts';
 import { RaftCluster } from './cluster.ts';

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { MAX_COMMITTED_PER_READY } from '../../../server/raft/limits.ts';
+import { MAX_COMMITTED_PER_READY } from '../../../server/raft/log.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { RaftCluster } from './cluster.ts';

@@ -38,12 +38,12 @@ import {
 import { type ClusterPort, createClusterService } from '../../../server/rpc/cluster-service.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { createHealthService, HealthState } from '../../../server/rpc/health-service.ts';
-import { SNAPSHOT_STALL_MS } from '../../../server/rpc/limits.ts';
 import {
   createMaintenanceService,
   type MaintenancePort,
 } from '../../../server/rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../../server/rpc/snapshot-stream.ts';
+import { SNAPSHOT_STALL_MS } from '../../../server/rpc/snapshot-stream.ts';
 import {
   callStream,
   callUnary,

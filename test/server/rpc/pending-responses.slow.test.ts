@@ -6,8 +6,8 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { afterEach, expect, it } from 'vitest';
+import { RESPONSE_PACE } from '../../../lib/base/client-memory.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
-import { RESPONSE_PACE } from '../../../lib/base/limits.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { createRangeRequest, encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';

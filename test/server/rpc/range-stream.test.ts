@@ -12,7 +12,8 @@ import {
   type RangeRequest,
   type RangeResponse,
 } from '../../../lib/proto/gen/rpc.ts';
-import { CHUNK_BYTES_MAX, READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
+import { READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
+import { CHUNK_BYTES_MAX } from '../../../server/apply/range.ts';
 import { rangeOf } from '../../support/apply-harness.ts';
 import { callStream, endOf, type FakeServerStream } from '../../support/fake-call.ts';
 import { compact, put } from '../../support/mvcc-harness.ts';

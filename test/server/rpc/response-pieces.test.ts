@@ -13,13 +13,14 @@ import type {
 } from '../../../server/apply/result.ts';
 import type { MessageEncoder } from '../../../server/rpc/grpc/types.ts';
 import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';
-import { LEASES_PER_PIECE, RESPONSE_PIECE_BYTES } from '../../../server/rpc/limits.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
 import {
   deleteRangePieces,
   LEASES_ENCODER,
+  LEASES_PER_PIECE,
   leasesPieces,
   type Pieces,
+  RESPONSE_PIECE_BYTES,
   rangePieces,
   txnPieces,
 } from '../../../server/rpc/response-pieces.ts';

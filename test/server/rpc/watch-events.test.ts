@@ -6,9 +6,8 @@ import { expect, it } from 'vitest';
 import { decodeWatchResponse } from '../../../lib/proto/gen/rpc.ts';
 import { WatchEvent, type WatchResponse } from '../../../server/mvcc/watch/watch-types.ts';
 import type { BidiCall } from '../../../server/rpc/grpc/types.ts';
-import { EVENTS_PER_PIECE } from '../../../server/rpc/limits.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
-import { EventSender } from '../../../server/rpc/watch-events.ts';
+import { EVENTS_PER_PIECE, EventSender } from '../../../server/rpc/watch-events.ts';
 
 const EVENT = new WatchEvent(true, 2, Uint8Array.of(0x0a, 1, 0x6b), undefined);
 const EVENT_BYTES = 9;

@@ -16,8 +16,10 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { CatchUpJob } from '../../../server/node/work/catch-up-job.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
-import { WATCH_RESPONSES_UNREAD_MAX } from '../../../server/rpc/limits.ts';
-import { createWatchService } from '../../../server/rpc/watch-service.ts';
+import {
+  createWatchService,
+  WATCH_RESPONSES_UNREAD_MAX,
+} from '../../../server/rpc/watch-service.ts';
 import { endOf, type FakeBidi, openBidi } from '../../support/fake-call.ts';
 import { compact, put, remove } from '../../support/mvcc-harness.ts';
 import { RpcWorld } from '../../support/rpc-harness.ts';

@@ -4,14 +4,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { concatBytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import type { RocksBackend } from '../../../server/storage/rocks/rocks-backend.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,
-  PEER_EXPORTS_MAX,
-} from '../../../server/storage/limits.ts';
-import type { RocksBackend } from '../../../server/storage/rocks/rocks-backend.ts';
-import {
   type ExportLane,
+  PEER_EXPORTS_MAX,
   type SnapshotBytes,
   SnapshotExports,
 } from '../../../server/storage/snapshot-export.ts';

@@ -6,7 +6,12 @@ import { FairShare, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { Scanner } from '../../../server/console/scanner.ts';
 import { CallGate } from '../../../server/http/gateway/call-gate.ts';
-import { KeysRoute } from '../../../server/http/v2/keys-route.ts';
+import {
+  KeysRoute,
+  SHARED_WRITES_MAX,
+  WAITING_WRITES_MAX,
+  WATCHERS_MAX,
+} from '../../../server/http/v2/keys-route.ts';
 import { SIMPLE_TOKENS_MAX } from '../../../server/identity/limits.ts';
 import { Passwords } from '../../../server/identity/passwords.ts';
 import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
@@ -15,18 +20,17 @@ import { ConnectionShare } from '../../../server/member/sockets/connection-share
 import { SlicedReads } from '../../../server/node/read/sliced-reads.ts';
 import { DecompressQueue } from '../../../server/rpc/grpc/decompress-queue.ts';
 import { Places } from '../../../server/rpc/locks/places.ts';
-import { FairScheduler } from '../../../server/rpc/tenants/fair-scheduler.ts';
 import {
   ACTIVE_MS,
+  FairScheduler,
   QUIET_MS,
   RUNNING_COST_MAX,
   TURN_COST,
   WINDOW_COST,
   YIELD_MS_MAX,
   YIELDING_COST,
-} from '../../../server/rpc/tenants/limits.ts';
+} from '../../../server/rpc/tenants/fair-scheduler.ts';
 import { Tenant } from '../../../server/rpc/tenants/tenant.ts';
-import { SHARED_WRITES_MAX, WAITING_WRITES_MAX, WATCHERS_MAX } from '../../../server/v2/limits.ts';
 
 const nothing = () => undefined;
 

@@ -7,7 +7,7 @@ import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.t
 import { applyV2Request } from '../../../server/v2/commands.ts';
 import type { V2Event } from '../../../server/v2/event.ts';
 import { eventJson, refusalJson } from '../../../server/v2/event-json.ts';
-import { HISTORY_EVENTS_MAX } from '../../../server/v2/limits.ts';
+import { HISTORY_EVENTS_MAX } from '../../../server/v2/history.ts';
 import { V2Store } from '../../../server/v2/store.ts';
 import type { WatchRequest } from '../../../server/v2/watchers.ts';
 

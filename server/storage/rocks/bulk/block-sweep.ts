@@ -9,16 +9,17 @@ import { EntryList } from '../../blocks/entry-list.ts';
 import { SMALL_BLOCK_BYTES } from '../../blocks/limits.ts';
 import type { SweptBatch } from '../../blocks/sweeper.ts';
 import { buffersOf, freeBuffers } from '../free-buffers.ts';
-import {
-  CHUNKS_IN_FLIGHT,
-  FLUSH_POLL_MS,
-  HASH_SWEEP_BYTES,
-  SWEEP_BLOCKS,
-  SWEEP_BYTES,
-} from '../limits.ts';
+import { CHUNKS_IN_FLIGHT, FLUSH_POLL_MS } from '../limits.ts';
 import type { BlockLayout } from '../records/block-layout.ts';
 import { ReadAhead } from '../records/read-ahead.ts';
 import { StoreThread } from './store-thread.ts';
+
+/** The size of a sweep batch. The event loop writes its surviving records within a millisecond. */
+const SWEEP_BLOCKS = 512;
+const SWEEP_BYTES = 512 * 1024;
+
+/** The same for a hash in a thread, which leaves the event loop nothing to write. */
+const HASH_SWEEP_BYTES = 4 * SWEEP_BYTES;
 
 export interface SweepHost {
   /** True when the layout is the live one and nothing is staged. */

@@ -8,12 +8,15 @@
 import { isFullScan } from '../../../../lib/base/backend.ts';
 import type { Generation } from '../generations/generation.ts';
 import { Pacer } from '../generations/pacer.ts';
-import { CATCH_UP_RECORDS, SLICE_ROWS } from '../limits.ts';
+import { SLICE_ROWS } from '../limits.ts';
 import { endOf, type Layout, scanFrom } from '../records/layout.ts';
 import { MetaKeyScratch } from '../records/meta-buckets.ts';
 import { loadState, type StoredState } from '../records/stored-state.ts';
 import { StoreThread } from './store-thread.ts';
 import type { Successor } from './successor.ts';
+
+/** Records of the first slice in which the event loop copies the rest: one commit's worth. */
+const CATCH_UP_RECORDS = 64;
 
 export interface CopyJob {
   readonly live: Generation;

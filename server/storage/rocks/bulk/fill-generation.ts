@@ -21,13 +21,22 @@ import { GenerationBuildError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
 import { Pacer } from '../generations/pacer.ts';
-import { COPY_ROUNDS_MAX, SLICE_BYTES, VIEW_ROWS } from '../limits.ts';
+import { VIEW_ROWS } from '../limits.ts';
 import { STAT_KEY } from '../own-keys.ts';
 import { Accounting } from '../records/accounting.ts';
 import { BlockLayout } from '../records/block-layout.ts';
 import { endOf } from '../records/layout.ts';
 import { MetaKeyScratch } from '../records/meta-buckets.ts';
 import { roomCheck } from '../room-check.ts';
+
+/**
+ * Bytes per step of a long job, which bounds the step for large values (the request limit is 1.5
+ * MiB).
+ */
+const SLICE_BYTES = 256 * 1024;
+
+/** Rounds in which a defragmentation's thread copies what was written during the round before. */
+const COPY_ROUNDS_MAX = 16;
 
 /** Buckets and their pairs, wherever they come from. Pairs come in ascending order. */
 type BucketSources = AsyncIterable<BucketSource> | Iterable<BucketSource>;

@@ -6,10 +6,13 @@ import type { Revision } from '../../../../lib/base/revision-key.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import type { Borrower } from '../generations/borrowers.ts';
 import type { Generation } from '../generations/generation.ts';
-import { THREAD_WORK_BYTES_MIN, VIEW_GATE_MS } from '../limits.ts';
+import { VIEW_GATE_MS } from '../limits.ts';
 import { StoreTasks } from './store-tasks.ts';
 import { threadScript } from './thread-script.ts';
 import { ViewGate } from './view-gate.ts';
+
+/** Work on less data is over before a thread has started, which takes 40 ms and 10 MB. */
+export const THREAD_WORK_BYTES_MIN: number = 8 * 1024 * 1024;
 
 export type TaskName = keyof StoreTasks;
 type InputOf<N extends TaskName> = Parameters<StoreTasks[N]>[0];

@@ -6,10 +6,15 @@ import { at, must } from '../../../../lib/base/assert.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { lowerPriority } from '../../../../lib/process/priority.ts';
 import { Generation } from '../generations/generation.ts';
-import { THREAD_PRIORITY } from '../limits.ts';
 import { loadNativeCrc } from '../native-crc.ts';
 import { StoreTasks } from './store-tasks.ts';
 import { type GenerationHandle, runTask, type TaskCall, type TaskReply } from './store-thread.ts';
+
+/**
+ * Added to a bulk thread's nice value, giving it about a third of the event loop's CPU share under
+ * contention.
+ */
+const THREAD_PRIORITY = 5;
 
 const port = must(parentPort, 'this is a thread');
 const handles: readonly GenerationHandle[] = workerData;

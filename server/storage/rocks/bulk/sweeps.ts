@@ -3,14 +3,16 @@
 
 import type { Sweep, SweepRule } from '../../../../lib/base/backend.ts';
 import { sleep } from '../../../../lib/process/real-timers.ts';
-import {
-  COMMIT_POLL_MS,
-  COMPACTION_TURN_WAIT_MS,
-  SWEEP_THREAD_FLUSH_BYTES_MIN,
-} from '../limits.ts';
+import { COMMIT_POLL_MS } from '../limits.ts';
 import type { BlockLayout } from '../records/block-layout.ts';
 import { BlockSweep, type SweepHost } from './block-sweep.ts';
 import { isWorthThread } from './store-thread.ts';
+
+/** A smaller budget for flushes means under 384 MiB of memory, too little for a sweep's thread. */
+const SWEEP_THREAD_FLUSH_BYTES_MIN = 12 * 1024 * 1024;
+
+/** A defragmentation waits this long for a compaction to start first; it retries far more often. */
+const COMPACTION_TURN_WAIT_MS = 1000;
 
 export class Sweeps {
   readonly #mayUseThread: boolean;

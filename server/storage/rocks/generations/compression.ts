@@ -13,11 +13,15 @@ import { writeScratchFile } from '../../../../lib/process/durable-files.ts';
 import {
   COMPRESSED_FILE,
   COMPRESSED_STORE_BYTES_MIN,
-  COMPRESSED_VALUE_BYTES_MIN,
-  COMPRESSION_RATIO_MIN,
   SAMPLE_PIECE_BYTES,
   SAMPLE_PIECES,
 } from '../limits.ts';
+
+/** Below this mean size of a record, decompressing its block is a large part of a read. */
+const COMPRESSED_VALUE_BYTES_MIN = 1024;
+
+/** Random data in Base64 or hex reaches 1.3 to 1.8, and Kubernetes objects 3 and more. */
+const COMPRESSION_RATIO_MIN = 2;
 
 export function isMarkedCompressed(directory: string): boolean {
   return existsSync(path.join(directory, COMPRESSED_FILE));

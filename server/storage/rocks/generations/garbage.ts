@@ -3,10 +3,18 @@
 
 import { existsSync } from 'node:fs';
 import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
-import { COPIED_STORE_BYTES_MAX, UNKNOWN_GARBAGE_FRACTION } from '../limits.ts';
 import type { Generation } from './generation.ts';
 import { canCompact } from './native-compaction.ts';
 import { checkRoom, neededBytes, reclaim } from './reclaim.ts';
+
+/** The largest store that a defragmentation copies, which takes a second or two. */
+const COPIED_STORE_BYTES_MAX = 256 * 1024 * 1024;
+
+/**
+ * The least garbage assumed in newly opened files, as a fraction of their size. The size in use
+ * overstates small records, so comparing the two sizes can miss garbage.
+ */
+const UNKNOWN_GARBAGE_FRACTION = 1 / 16;
 
 export interface GarbageHost {
   readonly liveGeneration: Generation;

@@ -28,7 +28,7 @@ import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
 import { hasCode } from '../../../../lib/process/files.ts';
 import { DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
-import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limits.ts';
+import { META_MEMTABLE_BYTES } from '../limits.ts';
 import { BALLAST_KEY } from '../own-keys.ts';
 import { type Borrower, Borrowers } from './borrowers.ts';
 import { Compactor } from './compactor.ts';
@@ -36,6 +36,19 @@ import { GenerationFiles } from './generation-files.ts';
 import { RocksState } from './rocks-state.ts';
 import { RowStream } from './row-stream.ts';
 import { COMPRESSION_OPTIONS, flushOptionsOf, openOptionsOf, stepBytesOn } from './tuning.ts';
+
+/**
+ * Forces the meta column to flush: RocksDB gives a memtable a quarter of META_MEMTABLE_BYTES and
+ * flushes two.
+ */
+const BALLAST_BYTES = META_MEMTABLE_BYTES / 4 + 4096;
+const BALLAST_COUNT = 2;
+
+/** Preloads at once: they share libuv's threads, four or more, with the syncs of the log. */
+const PRELOADS_MAX = 3;
+
+/** A failed read ends the member, so one that may have been a passing error is repeated. */
+const READ_TRIES = 3;
 
 export type ColumnName = 'revisions' | 'meta';
 

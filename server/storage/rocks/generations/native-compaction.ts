@@ -4,13 +4,15 @@
 import { promisify } from 'node:util';
 import native, { type Columns, type External } from '@nxtedition/rocksdb/binding.js';
 import { clearInterval, setInterval } from '../../../../lib/process/real-timers.ts';
-import { LOST_FLUSH_POLL_MS } from '../limits.ts';
 import {
   type ColumnCalls,
   canCallPrebuilt,
   isCheckedPrebuilt,
   prebuiltCalls,
 } from './prebuilt-calls.ts';
+
+/** A compaction that has no work under way for this long may be waiting for a lost flush. */
+const LOST_FLUSH_POLL_MS = 250;
 
 /** The cancel flags of running compactions. An exit waits for the thread pool. */
 const RUNNING: Set<Buffer> = new Set();

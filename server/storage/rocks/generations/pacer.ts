@@ -1,8 +1,11 @@
 // Yields to the event loop during a long job, which calls `pause` between steps.
 
 import { nextTurn, sleep } from '../../../../lib/process/real-timers.ts';
-import { FLUSH_POLL_MS, SLICE_MS } from '../limits.ts';
+import { FLUSH_POLL_MS } from '../limits.ts';
 import type { Generation } from './generation.ts';
+
+/** A long job yields to the event loop after running this long. */
+const SLICE_MS = 2;
 
 export class Pacer {
   #startedAt: number;

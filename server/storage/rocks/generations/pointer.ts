@@ -8,7 +8,9 @@ import { readFile, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { replaceFile } from '../../../../lib/process/durable-files.ts';
-import { POINTER_BYTES_MAX } from '../limits.ts';
+
+/** A received file up to this size is a pointer to a generation, not a database. */
+const POINTER_BYTES_MAX = 64;
 
 export const GENERATION_NAME: RegExp = /^[0-9a-f]{16}$/;
 

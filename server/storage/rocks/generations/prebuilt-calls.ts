@@ -8,7 +8,9 @@ import { promisify } from 'node:util';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert } from '../../../../lib/base/assert.ts';
 import { loadKoffi } from '../../../../lib/process/c-library.ts';
-import { ELF_NOTES_BYTES } from '../limits.ts';
+
+/** A linker puts the build ID of a library right after its headers. */
+const ELF_NOTES_BYTES = 4096;
 
 /** The maintenance calls on one column. Each runs on libuv's thread pool. */
 export interface ColumnCalls {

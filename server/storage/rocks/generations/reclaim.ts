@@ -6,9 +6,16 @@ import path from 'node:path';
 import { diskSpaceOf, diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { sleep } from '../../../../lib/process/real-timers.ts';
 import { GenerationBuildError } from '../errors.ts';
-import { RECLAIM_POLL_MS, STALE_WAIT_MS } from '../limits.ts';
 import { keptFreeBytes } from '../room-check.ts';
 import type { Generation } from './generation.ts';
+
+/** How often the free space is checked while RocksDB compacts. It writes about 10 MB meanwhile. */
+const RECLAIM_POLL_MS = 25;
+
+/**
+ * The wait for RocksDB's thread to delete old files. A file that stays longer is read by a view.
+ */
+const STALE_WAIT_MS = 2000;
 
 /** Deleted records cannot be removed for lack of disk space. The store is unchanged. */
 class NoRoomError extends GenerationBuildError {

@@ -1,13 +1,16 @@
 // The disk space that a member keeps free for its log, flushes and compactions.
 
-import {
-  LOG_RESERVE_BYTES,
-  RESERVE_DISK_FRACTION,
-  RESERVED_FLUSHES,
-  RESERVED_STEPS,
-} from '../../limits.ts';
-import { COMPACTED_TABLES_MAX } from '../limits.ts';
+import { LOG_RESERVE_BYTES, RESERVE_DISK_FRACTION } from '../../limits.ts';
 import { isCheckedBuild } from './native-compaction.ts';
+
+/** The most tables that one compaction reads where its steps cannot be limited. */
+const COMPACTED_TABLES_MAX = 25;
+
+/** Free disk space for the store: a table, RocksDB's log for it, and the log of the next. */
+const RESERVED_FLUSHES = 3;
+
+/** Free disk space for a compaction's output, in steps. The first step merges two levels. */
+const RESERVED_STEPS = 2;
 
 export interface StoreSizes {
   readonly flushBytes: number;

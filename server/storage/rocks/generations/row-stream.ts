@@ -8,7 +8,10 @@ import { assert, at } from '../../../../lib/base/assert.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { StoreFatalError } from '../errors.ts';
-import { VIEW_BYTES, VIEW_ROWS } from '../limits.ts';
+import { VIEW_ROWS } from '../limits.ts';
+
+/** Bytes after which a view's step ends early. */
+const VIEW_BYTES = 512 * 1024;
 
 const NO_ROWS: Rows = { rows: [], finished: true };
 const nextRows = promisify(native.iterator_nextv);

@@ -12,19 +12,33 @@ import type { ColumnOptions, OpenOptions } from '@nxtedition/rocksdb/binding.js'
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { type DiskSpace, diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
-import {
-  BACKGROUND_JOBS,
-  DICTIONARY_SOURCE_BYTES,
-  FLUSH_BYTES_MIN,
-  FLUSHES_PER_SMALL_DISK,
-  MEMTABLES_PER_FLUSH,
-  META_CACHE_BYTES,
-  META_MEMTABLE_BYTES,
-  PREALLOCATED_FLUSHES,
-  SMALL_DISK_BYTES_MAX,
-  STEP_DISK_FRACTION,
-  STEP_FLUSHES,
-} from '../limits.ts';
+import { BACKGROUND_JOBS, MEMTABLES_PER_FLUSH, META_MEMTABLE_BYTES } from '../limits.ts';
+
+/**
+ * On a disk up to this size a flush is a small share of it, so that the last few percent are
+ * usable. On larger ones RocksDB's default of 64 MiB is about 3 % or less.
+ */
+const SMALL_DISK_BYTES_MAX = 1800 * 1024 * 1024;
+const FLUSHES_PER_SMALL_DISK = 64;
+
+/** RocksDB sets aside a little more than a flush for each of two logs and a table. */
+const PREALLOCATED_FLUSHES = 4;
+
+/** The preset's tables are a quarter of a flush; smaller ones would be too many open files. */
+const FLUSH_BYTES_MIN = 4 * 1024 * 1024;
+
+/** Block cache of the meta column: it is read once, at open. */
+const META_CACHE_BYTES = 256 * 1024;
+
+/** A table's dictionary is trained on 1.6 MB of samples, which are drawn from this much of it. */
+const DICTIONARY_SOURCE_BYTES = 4 * 1024 * 1024;
+
+/**
+ * The input of one step of RocksDB's compaction, whose output needs free space: four flushes, as
+ * its first level has, and on a small disk a quarter of the largest reserve.
+ */
+const STEP_FLUSHES = 4;
+const STEP_DISK_FRACTION = 1 / 16;
 
 /**
  * Lowers the size of a flush on a small disk: a flush needs free space for its table before it

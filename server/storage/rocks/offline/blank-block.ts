@@ -7,7 +7,12 @@ import * as fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { hasCode } from '../../../../lib/process/files.ts';
 import { damageOf } from '../errors.ts';
-import { SECTOR_BYTES, TABLE_PROPERTIES_BYTES } from '../limits.ts';
+
+/** A salvage copies a damaged table in pieces of this size, since disks fail by sectors. */
+const SECTOR_BYTES = 4096;
+
+/** A table's properties lie within this many bytes of its end. */
+const TABLE_PROPERTIES_BYTES = 4096;
 
 const MISMATCH = /stored[^=]*= (\d+), computed = (\d+).* in (.*\.sst) offset (\d+) size (\d+)/;
 const UNREADABLE = /While pread .*?: (.*\.sst): Input\/output error/;

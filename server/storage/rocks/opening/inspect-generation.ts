@@ -6,12 +6,17 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { readSyncedLogs } from '../generations/synced-logs.ts';
-import { TAIL_RECORDS } from '../limits.ts';
 import { FormatError } from './field-reader.ts';
 import { LastWrites } from './last-writes.ts';
 import { Manifest } from './manifest.ts';
 import { newReadBuffer, RecordLog } from './record-log.ts';
 import { judgeLogs, type LogSummary, type LogsVerdict } from './validate-logs.ts';
+
+/**
+ * Trailing log records searched for the last commit. Only ballast and the first parts of an
+ * interrupted transaction can follow it.
+ */
+const TAIL_RECORDS = 8;
 
 export type GenerationVerdict =
   | Exclude<LogsVerdict, { kind: 'whole' }>

@@ -5,9 +5,14 @@
 
 import { utf8Text } from '../../../../lib/base/bytes.ts';
 import { mainOf } from '../../../../lib/base/revision-key.ts';
-import { MANIFEST_EDIT_BYTES_MAX } from '../limits.ts';
 import { Fields, FormatError } from './field-reader.ts';
 import { RecordLog } from './record-log.ts';
+
+/**
+ * Longest edit of a manifest that is read. The largest names every table of a column once, in some
+ * 150 bytes each.
+ */
+const MANIFEST_EDIT_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface ManifestColumn {
   readonly name: string;

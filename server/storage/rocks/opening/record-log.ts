@@ -9,7 +9,11 @@
 import { crc32c } from '../../../../lib/base/crc32c.ts';
 import type { DiskFile } from '../../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
-import { BOOK_READ_BYTES } from '../limits.ts';
+
+/**
+ * Read size for validating RocksDB's logs and manifest at startup; a multiple of the 32 KiB block.
+ */
+const BOOK_READ_BYTES = 1024 * 1024;
 
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;

@@ -4,7 +4,12 @@
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { makeDirectories, move } from '../../../../lib/process/durable-files.ts';
-import { ASIDE_COUNT_MAX } from '../limits.ts';
+
+/**
+ * Set-aside folders to retain. Each may be as large as the database, and older ones are unlikely to
+ * be inspected.
+ */
+const ASIDE_COUNT_MAX = 3;
 
 export const ASIDE_DIRECTORY = 'aside';
 

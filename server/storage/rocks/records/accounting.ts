@@ -14,7 +14,17 @@
 //
 // Both numbers are written with every batch that changes them, so they survive a restart exactly.
 
-import { PAGE_BYTES, RECORD_OVERHEAD_BYTES, SIZE_BYTES_MIN } from '../limits.ts';
+/**
+ * Accounting: a record's overhead. bbolt has a 16-byte leaf element and fills pages to about 90 %,
+ * which adds 16 or more for records of a few hundred bytes.
+ */
+export const RECORD_OVERHEAD_BYTES = 32;
+
+/** Accounting: bbolt sizes come in pages of this many bytes. */
+const PAGE_BYTES = 4096;
+
+/** Accounting: the size etcd shows for an empty store (five pages). */
+const SIZE_BYTES_MIN = 5 * PAGE_BYTES;
 
 const VERSION = 1;
 const STAT_BYTES = 17;

@@ -13,15 +13,19 @@ import type { BlockDirectory } from '../../blocks/block-directory.ts';
 import { StoreFatalError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
-import {
-  DENSE_BLOCK_FACTOR,
-  FREED_BLOCKS_MIN,
-  KEPT_BLOCKS_BYTES_MAX,
-  READ_BLOCKS_MAX,
-} from '../limits.ts';
+import { READ_BLOCKS_MAX } from '../limits.ts';
 import { type KeptBlock, KeptBlocks } from './kept-blocks.ts';
 import type { ScanRange } from './layout.ts';
 import { ReadAhead } from './read-ahead.ts';
+
+/** Adjacent records of a list are not copied if they fill this part of their block, or more. */
+const DENSE_BLOCK_FACTOR = 8;
+
+/** The most memory for blocks kept for lists, unless the ceiling of loaded values is lower. */
+const KEPT_BLOCKS_BYTES_MAX = 128 * 1024 * 1024;
+
+/** Blocks that are freed together: one call costs as much as a read. */
+const FREED_BLOCKS_MIN = 16;
 
 const keyPool: RevisionKeyScratch[] = [];
 

@@ -4,7 +4,13 @@
 import { assert } from '../../../../lib/base/assert.ts';
 import { clearInterval, setInterval } from '../../../../lib/process/real-timers.ts';
 import { type Block, type BlockEntry, spans } from '../../blocks/block.ts';
-import { EXPIRED_BLOCKS_MAX, KEPT_BLOCK_MS, KEPT_BLOCK_POLL_MS } from '../limits.ts';
+
+/** How long a block is kept: the time of a 128 MiB list. Slower lists are bound by their client. */
+const KEPT_BLOCK_MS = 2000;
+
+/** Old blocks are freed at this interval, for about a millisecond. */
+const KEPT_BLOCK_POLL_MS = 50;
+const EXPIRED_BLOCKS_MAX = 512;
 
 export interface KeptBlock {
   readonly entry: BlockEntry;

@@ -5,8 +5,13 @@
 
 import { at, must } from '../../../../lib/base/assert.ts';
 import { META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
-import { META_KEY_SCRATCH_BYTES } from '../limits.ts';
 import type { Accounting } from './accounting.ts';
+
+/**
+ * Size of the reused buffer for small-bucket keys, including the bucket byte. Longer keys, such as
+ * user and role names of up to 1.5 MiB, get their own buffer.
+ */
+const META_KEY_SCRATCH_BYTES = 512;
 
 /**
  * First byte of a bucket's keys. Written to disk: a number never changes and is never used again.

@@ -4,12 +4,19 @@
 import { type BlockEntry, spans } from '../../blocks/block.ts';
 import type { BlockDirectory } from '../../blocks/block-directory.ts';
 import type { Generation } from '../generations/generation.ts';
-import {
-  COLD_BLOCK_MS,
-  COLD_RUN_BYTES,
-  READ_AHEAD_BLOCKS_MAX,
-  READ_AHEAD_BYTES,
-} from '../limits.ts';
+
+/** A block that takes longer may be from the disk: one in the system's cache takes about 10 us. */
+const COLD_BLOCK_MS = 0.05;
+
+/** A walk is preloaded in pieces of this size, two or three of them ahead of its reader. */
+const READ_AHEAD_BYTES = 4 * 1024 * 1024;
+const READ_AHEAD_BLOCKS_MAX = 1024;
+
+/**
+ * Bytes preloaded after one slow read, since preloaded reads do not reveal whether the cache is
+ * cold.
+ */
+const COLD_RUN_BYTES = 64 * 1024 * 1024;
 
 type Preloader = Pick<Generation, 'preload'>;
 

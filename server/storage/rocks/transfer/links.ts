@@ -8,9 +8,11 @@ import path from 'node:path';
 import { assert } from '../../../../lib/base/assert.ts';
 import { ignoreMissing } from '../../../../lib/process/durable-files.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
-import { LINK_TRIES } from '../limits.ts';
 import { linkFile, linkFileSync } from '../made-links.ts';
 import { isSentName, type SentFile } from './file-stream.ts';
+
+/** Turns in which the files of a store are captured, unless a flush or a compaction ends in it. */
+const LINK_TRIES = 20;
 
 export interface Capture {
   /** Resolves when no writes are staged. Rejects if the capture must stop. */

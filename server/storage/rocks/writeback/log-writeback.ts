@@ -7,7 +7,10 @@
 import path from 'node:path';
 import { syncFile } from '../../../../lib/process/durable-files.ts';
 import { NewestFiles } from '../files.ts';
-import { UNSYNCED_BULK_BYTES_MAX, WRITEBACK_PIECE_BYTES } from '../limits.ts';
+import { WRITEBACK_PIECE_BYTES } from '../limits.ts';
+
+/** A bulk writer waits for the sync of RocksDB's log when it is this far ahead. */
+const UNSYNCED_BULK_BYTES_MAX = 8 * WRITEBACK_PIECE_BYTES;
 
 const LOG_NAME = /^([0-9]+)\.log$/;
 

@@ -9,17 +9,35 @@
 import { type FileHandle, open, readdir, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { clearInterval, setInterval, sleep } from '../../../../lib/process/real-timers.ts';
-import {
-  FINISHED_TABLE_MS,
-  HELD_FILE_BYTES_MIN,
-  HELD_FILES_MAX,
-  LINK_COUNTING_FILE_SYSTEMS,
-  RELEASE_PAUSE_MS,
-  RELEASE_PIECE_BYTES,
-  RELEASE_POLL_MS,
-  WAITING_FILES_MAX,
-} from '../limits.ts';
+import { RELEASE_POLL_MS } from '../limits.ts';
 import { forgetLinks, mayBeLinked } from '../made-links.ts';
+
+/** A deleted file is freed in pieces of about 3 ms, faster than RocksDB can write new ones. */
+export const RELEASE_PIECE_BYTES: number = 4 * 1024 * 1024;
+const RELEASE_PAUSE_MS = 1;
+
+/**
+ * The types in `statfs` of ext4, XFS, Btrfs, F2FS, ZFS and tmpfs. Their link counts come from the
+ * kernel's own inodes. Those of network and FUSE file systems may be cached or invented.
+ */
+const LINK_COUNTING_FILE_SYSTEMS: readonly number[] = [
+  0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x2fc12fc1, 0x01021994,
+  // overlayfs, which passes on the counts of its upper file system.
+  0x794c7630,
+];
+
+/** Deleted files queued for release. More would hold too much disk space. */
+const WAITING_FILES_MAX = 8;
+
+/** Only large files are held open for gradual release; the count covers a store of 8 GiB. */
+const HELD_FILE_BYTES_MIN = 2 * RELEASE_PIECE_BYTES;
+const HELD_FILES_MAX = 128;
+
+/**
+ * The time without growth after which a table counts as complete. After a wrong guess, the table is
+ * merely freed all at once.
+ */
+const FINISHED_TABLE_MS = 10_000;
 
 const LARGE_FILE = /^[0-9]+\.(?:log|sst)$/;
 

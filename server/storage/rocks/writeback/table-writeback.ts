@@ -9,7 +9,13 @@ import { close, fdatasync, fstatSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { sleep } from '../../../../lib/process/real-timers.ts';
 import { NewestFiles } from '../files.ts';
-import { GROWING_TABLES_MAX, WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from '../limits.ts';
+import { WRITEBACK_PIECE_BYTES } from '../limits.ts';
+
+/** Tables that may be written at once: a flush and a compaction, with those of meta between. */
+const GROWING_TABLES_MAX = 4;
+
+/** Interval between checks of a growing table's size. */
+const WRITEBACK_POLL_MS = 3;
 
 const TABLE_NAME = /^([0-9]+)\.sst$/;
 

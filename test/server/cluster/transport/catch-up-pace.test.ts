@@ -2,13 +2,13 @@
 // Method: the pace alone, time as a number. A failure means writers that wait behind a join, or a
 // learner that never gets there.
 import { describe, expect, it } from 'vitest';
-import { CatchUpPace } from '../../../../server/cluster/transport/catch-up-pace.ts';
 import {
   CATCH_UP_FILL_MS_MAX,
   CATCH_UP_PAUSE_MS_MAX,
   CATCH_UP_PAUSES_MS_MAX,
   CATCH_UP_SLICE_BYTES,
-} from '../../../../server/cluster/transport/limits.ts';
+  CatchUpPace,
+} from '../../../../server/cluster/transport/catch-up-pace.ts';
 
 const HALF = CATCH_UP_SLICE_BYTES / 2;
 

@@ -9,8 +9,8 @@ import { DecodeError } from '../../../../lib/proto/reader.ts';
 import {
   decodeLeaseTimes,
   encodeLeaseTimes,
+  LEASE_KEYS_PER_TURN,
 } from '../../../../server/cluster/transport/lease-times.ts';
-import { LEASE_KEYS_PER_TURN } from '../../../../server/cluster/transport/limits.ts';
 
 async function turnsOf(work: Promise<unknown>): Promise<number> {
   let turns = 0;

@@ -3,11 +3,11 @@
 // stream, or read another message than was meant.
 import { describe, expect, it } from 'vitest';
 import { ChunkQueue } from '../../../../server/cluster/transport/chunk-queue.ts';
-import { EntryBlocks } from '../../../../server/cluster/transport/entry-blocks.ts';
 import {
+  EntryBlocks,
   INSERTED_DATA_BYTES,
-  MESSAGE_FIELDS_MAX,
-} from '../../../../server/cluster/transport/limits.ts';
+} from '../../../../server/cluster/transport/entry-blocks.ts';
+import { MESSAGE_FIELDS_MAX } from '../../../../server/cluster/transport/limits.ts';
 import {
   decodePeerMessage,
   encodeFrame,

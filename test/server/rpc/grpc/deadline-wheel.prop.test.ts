@@ -5,11 +5,11 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
+  DEADLINE_TICK_MS,
   DeadlineWheel,
   NOT_IN_WHEEL,
   type TimedCall,
 } from '../../../../server/rpc/grpc/deadline-wheel.ts';
-import { DEADLINE_TICK_MS } from '../../../../server/rpc/grpc/limits.ts';
 
 class FakeCall implements TimedCall {
   readonly deadlineMs: number;

@@ -4,9 +4,8 @@
 
 import { expect, it } from 'vitest';
 import { Prng } from '../../../../lib/base/prng.ts';
-import { BlockDirectory } from '../../../../server/storage/blocks/block-directory.ts';
+import { BlockDirectory, PAGE_ENTRIES } from '../../../../server/storage/blocks/block-directory.ts';
 import { EntryList } from '../../../../server/storage/blocks/entry-list.ts';
-import { PAGE_ENTRIES } from '../../../../server/storage/blocks/limits.ts';
 
 function listed(directory) {
   const entries = [];

@@ -6,9 +6,9 @@ import { appendFileSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } 
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { RELEASE_PIECE_BYTES } from '../../../../server/storage/rocks/limits.ts';
 import { linkFiles } from '../../../../server/storage/rocks/transfer/links.ts';
 import {
+  RELEASE_PIECE_BYTES,
   removeInPieces,
   SpaceRelease,
 } from '../../../../server/storage/rocks/writeback/space-release.ts';

@@ -8,7 +8,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Backend, META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
 import { BUCKET_NAMES } from '../../../../server/storage/rocks/bulk/view.ts';
-import { RECORD_OVERHEAD_BYTES } from '../../../../server/storage/rocks/limits.ts';
+import { RECORD_OVERHEAD_BYTES } from '../../../../server/storage/rocks/records/accounting.ts';
 import { SimBackend } from '../../../sim/sim-backend.ts';
 import { contentOf, pairsOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

@@ -19,8 +19,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { RELEASE_PIECE_BYTES } from '../../../../server/storage/rocks/limits.ts';
 import {
+  RELEASE_PIECE_BYTES,
   removeInPieces,
   SpaceRelease,
 } from '../../../../server/storage/rocks/writeback/space-release.ts';

@@ -2,8 +2,11 @@
 // is noticed. Method: durations given by hand. A failure means a loop held up by a slow disk, or
 // lone writers that wait for threads.
 import { describe, expect, it } from 'vitest';
-import { LOOP_SYNC_MS_MAX, LOOP_SYNC_PROBE_EVERY } from '../../../../server/storage/wal/limits.ts';
-import { SyncPace } from '../../../../server/storage/wal/sync-pace.ts';
+import {
+  LOOP_SYNC_MS_MAX,
+  LOOP_SYNC_PROBE_EVERY,
+  SyncPace,
+} from '../../../../server/storage/wal/sync-pace.ts';
 
 const FAST_MS = LOOP_SYNC_MS_MAX / 3;
 
