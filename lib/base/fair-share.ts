@@ -52,9 +52,13 @@ export class FairShare {
   /** Counts a change without checking it. */
   add(owner: Owner, amount: number): void {
     this.#total += amount;
-    if (owner === undefined) return;
-    const held = (this.#held.get(owner) ?? 0) + amount;
-    if (held === 0) this.#held.delete(owner);
-    else this.#held.set(owner, held);
+    if (owner !== undefined) addCount(this.#held, owner, amount);
   }
+}
+
+/** Changes the count of a key. The map keeps no zeros. */
+export function addCount<Key>(counts: Map<Key, number>, key: Key, amount: number): void {
+  const count = (counts.get(key) ?? 0) + amount;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
 }

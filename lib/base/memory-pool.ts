@@ -7,7 +7,7 @@
 
 import { assert } from './assert.ts';
 import { Crowd } from './crowd.ts';
-import { type Owner, ROOT_OWNER } from './fair-share.ts';
+import { addCount, type Owner, ROOT_OWNER } from './fair-share.ts';
 import { MEDIUM_RESPONSE_BYTES, RESERVE_FACTOR, STEP_BYTES } from './limits.ts';
 
 /**
@@ -179,8 +179,8 @@ export class MemoryPool {
     if (sizeBytes === hold.sizeBytes && isExpired === hold.isExpired) return;
     if (hold.sizeBytes === 0) this.#begin(hold);
     const moreBytes = (isExpired ? 0 : sizeBytes) - (hold.isExpired ? 0 : hold.sizeBytes);
-    add(this.#clientBytes, hold.client, sizeBytes - hold.sizeBytes);
-    if (hold.owner !== undefined) add(this.#ownerBytes, hold.owner, moreBytes);
+    addCount(this.#clientBytes, hold.client, sizeBytes - hold.sizeBytes);
+    if (hold.owner !== undefined) addCount(this.#ownerBytes, hold.owner, moreBytes);
     this.#heldBytes += moreBytes;
     hold.sizeBytes = sizeBytes;
     hold.isExpired = isExpired;
@@ -337,10 +337,4 @@ export class MemoryPool {
     this.#crowd?.remove(hold.client);
     assert(hold.sizeBytes === 0 || hold.isExpired, 'a holder was evicted and kept its memory');
   }
-}
-
-function add<Key>(counts: Map<Key, number>, key: Key, amount: number): void {
-  const count = (counts.get(key) ?? 0) + amount;
-  if (count === 0) counts.delete(key);
-  else counts.set(key, count);
 }

@@ -6,12 +6,14 @@ import { allocateBytes } from '../base/slab.ts';
 import { DecodeError, Reader } from './reader.ts';
 import {
   sizeBytes,
+  sizeHalves,
   sizeId,
   sizeInt64,
   sizeString,
   sizeUint32,
   sizeUint64,
   writeBytes,
+  writeHalves,
   writeId,
   writeInt64,
   writeString,
@@ -109,26 +111,10 @@ export interface RaftRequestOrigin {
   authRevision: number;
 }
 
-function sizeVarintHalves(high: number, low: number): number {
-  return high === 0 ? sizeUint32(low) : Math.ceil((64 - Math.clz32(high)) / 7);
-}
-
-function writeVarintHalves(high: number, low: number, out: Uint8Array, offset: number): number {
-  let o = offset;
-  let hi = high;
-  let lo = low;
-  while (hi !== 0) {
-    out[o++] = (lo & 0x7f) | 0x80;
-    lo = ((lo >>> 7) | (hi << 25)) >>> 0;
-    hi >>>= 7;
-  }
-  return writeUint32(lo, out, o);
-}
-
 function sizeOrigin(origin: RaftRequestOrigin): number {
   let size = 0;
   if ((origin.idHigh | origin.idLow) !== 0) {
-    size += 1 + sizeVarintHalves(origin.idHigh, origin.idLow);
+    size += 1 + sizeHalves(origin.idHigh, origin.idLow);
   }
   if (origin.username !== '') size += 1 + sizeString(origin.username);
   if (origin.authRevision !== 0) size += 1 + sizeUint64(origin.authRevision);
@@ -146,7 +132,7 @@ function writeOrigin(
   let o = writeUint32(size, out, offset + 2);
   if ((origin.idHigh | origin.idLow) !== 0) {
     out[o++] = 0x08;
-    o = writeVarintHalves(origin.idHigh, origin.idLow, out, o);
+    o = writeHalves(origin.idHigh, origin.idLow, out, o);
   }
   if (origin.username !== '') {
     out[o++] = 0x12;

@@ -49,15 +49,16 @@ function splitId(value: bigint): void {
   lo = halves.getInt32(4);
 }
 
-function sizeHalves(): number {
-  if (hi === 0) return sizeUint32(lo >>> 0);
-  return Math.ceil((64 - Math.clz32(hi)) / 7);
+/** Bytes of a varint that is given as two halves of 32 bits. */
+export function sizeHalves(high: number, low: number): number {
+  if (high === 0) return sizeUint32(low >>> 0);
+  return Math.ceil((64 - Math.clz32(high)) / 7);
 }
 
-function writeHalves(out: Uint8Array, offset: number): number {
+export function writeHalves(upper: number, lower: number, out: Uint8Array, offset: number): number {
   let o = offset;
-  let low = lo;
-  let high = hi;
+  let low = lower;
+  let high = upper;
   while (high !== 0) {
     out[o++] = (low & 0x7f) | 0x80;
     low = (low >>> 7) | (high << 25);
@@ -89,33 +90,33 @@ export function writeUint32(value: number, out: Uint8Array, offset: number): num
 export function sizeInt64(value: number): number {
   if (value >= 0 && value < TWO_32) return sizeUint32(value);
   splitInt64(value);
-  return sizeHalves();
+  return sizeHalves(hi, lo);
 }
 
 export function writeInt64(value: number, out: Uint8Array, offset: number): number {
   if (value >= 0 && value < TWO_32) return writeUint32(value, out, offset);
   splitInt64(value);
-  return writeHalves(out, offset);
+  return writeHalves(hi, lo, out, offset);
 }
 
 /** Bytes of an unsigned 64-bit varint. */
 export function sizeUint64(value: number): number {
   if (value >= 0 && value < TWO_32) return sizeUint32(value);
   splitUint64(value);
-  return sizeHalves();
+  return sizeHalves(hi, lo);
 }
 
 export function writeUint64(value: number, out: Uint8Array, offset: number): number {
   if (value >= 0 && value < TWO_32) return writeUint32(value, out, offset);
   splitUint64(value);
-  return writeHalves(out, offset);
+  return writeHalves(hi, lo, out, offset);
 }
 
 /** The size of a signed or unsigned ID. Both are encoded as their 64 bits. */
 export function sizeId(value: bigint): number {
   if (value === 0n) return 1;
   splitId(value);
-  return sizeHalves();
+  return sizeHalves(hi, lo);
 }
 
 export function writeId(value: bigint, out: Uint8Array, offset: number): number {
@@ -124,7 +125,7 @@ export function writeId(value: bigint, out: Uint8Array, offset: number): number 
     return offset + 1;
   }
   splitId(value);
-  return writeHalves(out, offset);
+  return writeHalves(hi, lo, out, offset);
 }
 
 /** Bytes of an int32 or an enum; a negative one is sign-extended to ten. */

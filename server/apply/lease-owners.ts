@@ -3,6 +3,7 @@
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { addCount } from '../../lib/base/fair-share.ts';
 import { readTenantRecords, writeTenantRecord } from '../auth/tenant-records.ts';
 import type { Lessor } from '../lease/lessor.ts';
 
@@ -28,7 +29,7 @@ export class LeaseOwners {
 
   add(id: bigint, user: string, isStored: boolean): void {
     this.#owners.set(id, user);
-    this.#counts.set(user, this.countOf(user) + 1);
+    addCount(this.#counts, user, 1);
     if (!isStored) return;
     this.#stored.add(id);
     writeTenantRecord(this.#backend, 'lease', utf8Bytes(String(id)), utf8Bytes(user));
@@ -38,8 +39,7 @@ export class LeaseOwners {
     const user = this.#owners.get(id);
     if (user === undefined) return;
     this.#owners.delete(id);
-    if (this.countOf(user) === 1) this.#counts.delete(user);
-    else this.#counts.set(user, this.countOf(user) - 1);
+    addCount(this.#counts, user, -1);
     if (this.#stored.delete(id))
       writeTenantRecord(this.#backend, 'lease', utf8Bytes(String(id)), undefined);
   }

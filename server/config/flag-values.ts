@@ -133,8 +133,8 @@ function readUrls(text: string): readonly EndpointUrl[] {
 function readOrigin(written: string): string {
   const text = written.trim();
   if (text === '*') return text;
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url === undefined || url.host === '' || url.pathname.length > 1) {
+  const url = URL.parse(text);
+  if (url === null || url.host === '' || url.pathname.length > 1) {
     throw new FlagValueError(
       `${JSON.stringify(text)} is not an origin such as https://app.example`,
     );

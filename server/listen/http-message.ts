@@ -48,9 +48,8 @@ export function buildHttpRequest(
 // A proxy's request names the whole URL (RFC 9112 section 3.2.2); the handler wants the path.
 function originForm(target: string): string {
   if (target.startsWith('/') || target === '*') return target;
-  if (!URL.canParse(target)) return target;
-  const url = new URL(target);
-  return url.pathname + url.search;
+  const url = URL.parse(target);
+  return url === null ? target : url.pathname + url.search;
 }
 
 /** Calls the handler. An exception becomes a 500, except for a failed assertion, which is fatal. */

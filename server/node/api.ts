@@ -1,4 +1,4 @@
-// The interfaces through which rpc, http and duties use the node without depending on its internals.
+// The interfaces through which rpc, http and duties use the node without knowing its internals.
 
 import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../apply/result.ts';

@@ -32,7 +32,7 @@ import { LeaseProposer } from './lease/lease-proposer.ts';
 import { REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
 import type { NodeDeps, NodeOptions } from './node-deps.ts';
 import { ForeignProposals } from './propose/foreign-proposals.ts';
-import { NoSpaceAlarm, proposeNoSpace } from './propose/no-space-alarm.ts';
+import { NoSpaceAlarm } from './propose/no-space-alarm.ts';
 import { ProposalScreen } from './propose/proposal-screen.ts';
 import { type Caller, Proposal, type ProposalListener, Proposals } from './propose/proposals.ts';
 import { RequestIdGenerator } from './propose/request-id.ts';
@@ -137,8 +137,10 @@ export class Node implements Proposer {
     this.#snapshots = deps.snapshots;
     this.#confChanges = new ConfChanges((data) => deps.raft.proposeConfChange(data), isLeaderless);
     this.#noSpace = new NoSpaceAlarm({
+      ...deps,
+      node: this,
+      quotaBytes: options.quotaBytes,
       isRaised: () => this.applier.hasNoSpace,
-      propose: (done) => proposeNoSpace(this, deps, options.quotaBytes, done),
     });
     this.slow = new SlowRequests(options.warningApplyMs, deps.logger, deps.metrics.slowApplies);
     this.#queue = this.#createApplyQueue();

@@ -34,33 +34,18 @@ export function callerOf(access: CallAccess, call: Credentials): Identity | Etcd
 }
 
 /**
- * Returns the caller if it may read the range, otherwise the error. Call only while authentication
- * is enabled.
+ * Returns the caller if it may read the range or run the read-only transaction, otherwise the
+ * error. Call only while authentication is enabled.
  */
-export function rangeReaderOf(
+export function readerOf(
   access: CallAccess,
   call: GrpcCall,
-  { key, rangeEnd }: Pick<RangeRequest, 'key' | 'rangeEnd'>,
+  request: Pick<RangeRequest, 'key' | 'rangeEnd'> | TxnRequest,
 ): Identity | EtcdError | undefined {
   try {
     const identity = access.identityOf(call);
-    access.rules.checkRead(identity, key, rangeEnd);
-    return identity;
-  } catch (error) {
-    if (isEtcdError(error)) return error;
-    throw error;
-  }
-}
-
-/** Like rangeReaderOf, for a read-only transaction. */
-export function txnReaderOf(
-  access: CallAccess,
-  call: GrpcCall,
-  request: TxnRequest,
-): Identity | EtcdError | undefined {
-  try {
-    const identity = access.identityOf(call);
-    access.rules.checkTxn(identity, request);
+    if ('key' in request) access.rules.checkRead(identity, request.key, request.rangeEnd);
+    else access.rules.checkTxn(identity, request);
     return identity;
   } catch (error) {
     if (isEtcdError(error)) return error;

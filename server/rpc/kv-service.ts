@@ -21,14 +21,7 @@ import type { Proposer } from '../node/api.ts';
 import type { Proposal, ProposalListener } from '../node/propose/proposals.ts';
 import type { ReadListener } from '../node/read/read-index.ts';
 import type { ReadCaller } from '../node/read/sliced-reads.ts';
-import {
-  type CallAccess,
-  callerOf,
-  rangeReaderOf,
-  refusalAfterRead,
-  requireAdmin,
-  txnReaderOf,
-} from './access.ts';
+import { type CallAccess, callerOf, readerOf, refusalAfterRead, requireAdmin } from './access.ts';
 import type {
   CallContent,
   CallStats,
@@ -251,7 +244,7 @@ class RangeCall implements ReadListener, CallContent {
   read(): void {
     const { access, reader } = this.#deps;
     if (access.rules.isEnabled) {
-      const caller = rangeReaderOf(access, this.#call, this.#request);
+      const caller = readerOf(access, this.#call, this.#request);
       if (caller instanceof EtcdError) {
         failCall(this.#call, caller);
         return;
@@ -356,9 +349,7 @@ class ReadTxnCall implements ReadListener, CallContent {
 
   read(): void {
     const { access, reader, encoders } = this.#deps;
-    const caller = access.rules.isEnabled
-      ? txnReaderOf(access, this.#call, this.#request)
-      : undefined;
+    const caller = access.rules.isEnabled ? readerOf(access, this.#call, this.#request) : undefined;
     if (caller instanceof EtcdError) {
       failCall(this.#call, caller);
       return;

@@ -13,7 +13,7 @@ import type { LoadedRange, RangeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ReadCaller } from '../node/read/sliced-reads.ts';
-import { type CallAccess, rangeReaderOf, refusalAfterRead } from './access.ts';
+import { type CallAccess, readerOf, refusalAfterRead } from './access.ts';
 import type {
   MessageEncoder,
   SendingCall,
@@ -150,7 +150,7 @@ class RangeStream implements ServerStreamListener {
   begin(): void {
     const { access } = this.#deps;
     if (access.rules.isEnabled) {
-      const caller = rangeReaderOf(access, this.#call, this.#request);
+      const caller = readerOf(access, this.#call, this.#request);
       if (isEtcdError(caller)) {
         failCall(this.#call, caller);
         return;

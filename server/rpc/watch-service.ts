@@ -16,7 +16,7 @@ import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { WatchHub } from '../mvcc/watch/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch/watch-types.ts';
-import { type CallAccess, rangeReaderOf } from './access.ts';
+import { type CallAccess, readerOf } from './access.ts';
 import type { BidiCall, BidiListener, GuardedStream, ServiceTable } from './grpc/types.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
@@ -276,7 +276,7 @@ class WatchCall implements BidiListener, WatchSink, GuardedStream {
   #refusalOf({ key, rangeEnd, startRevision }: WatchCreateRequest): EtcdError | undefined {
     if (startRevision < 0) return undefined;
     const from = key.length === 0 ? SMALLEST_KEY : key;
-    const reader = rangeReaderOf(this.#deps.access, this.#call, { key: from, rangeEnd });
+    const reader = readerOf(this.#deps.access, this.#call, { key: from, rangeEnd });
     if (isEtcdError(reader)) return reader;
     this.#share ??= this.#deps.openShare?.(this.#call, this.#stream);
     return this.#share?.refusal(from.length + rangeEnd.length);

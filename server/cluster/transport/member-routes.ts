@@ -26,7 +26,7 @@ import { QUESTION_BYTES_MAX } from './limits.ts';
 import type { TransportContext } from './peer-context.ts';
 import { CLUSTER_ID_MISMATCH, headerText } from './peer-headers.ts';
 import { probeAnswer } from './prober.ts';
-import type { Done, LeaseRenewal, LeaseTimes, PeerHashKv, PeerNodePort } from './types.ts';
+import type { LeaseRenewal, LeaseTimes, PeerHashKv, PeerNodePort } from './types.ts';
 
 export const PROMOTE_PREFIX = '/members/promote/';
 
@@ -80,7 +80,7 @@ export class MemberRoutes {
       return;
     }
     const token = headerText(request.headers, 'authorization');
-    const outcome = await ask<readonly Member[]>((done) =>
+    const outcome = await new Promise<readonly Member[] | EtcdError>((done) =>
       this.#node.promote(id, token === '' ? undefined : token, done),
     );
     if (!isEtcdError(outcome)) {
@@ -110,7 +110,9 @@ export class MemberRoutes {
       answerError(response, 400, 'error unmarshalling request');
       return;
     }
-    const outcome = await ask<PeerHashKv>((done) => this.#node.hashKv(revision, done));
+    const outcome = await new Promise<PeerHashKv | EtcdError>((done) =>
+      this.#node.hashKv(revision, done),
+    );
     if (isEtcdError(outcome)) {
       this.#context.logger.warn('failed to get hashKV', {
         'requested-revision': revision,
@@ -130,7 +132,9 @@ export class MemberRoutes {
   async renewLease(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await this.#leaseQuestion(request, response, decodeLeaseKeepAliveRequest);
     if (body === undefined) return;
-    const outcome = await ask<LeaseRenewal>((done) => this.#node.renewLease(body.id, done));
+    const outcome = await new Promise<LeaseRenewal | EtcdError>((done) =>
+      this.#node.renewLease(body.id, done),
+    );
     if (isEtcdError(outcome)) answerLeaseError(response, outcome, 400);
     else {
       const { id, ttl } = outcome;
@@ -146,7 +150,7 @@ export class MemberRoutes {
       answerError(response, 400, 'error unmarshalling request');
       return;
     }
-    const outcome = await ask<LeaseTimes>((done) =>
+    const outcome = await new Promise<LeaseTimes | EtcdError>((done) =>
       this.#node.leaseTimeToLive(question.id, question.keys, done),
     );
     if (isEtcdError(outcome)) {
@@ -159,7 +163,9 @@ export class MemberRoutes {
   async downgradeEnabled(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (!allowsMethod(request, response, 'GET')) return;
     this.#nameCluster(response);
-    const outcome = await ask<boolean>((done) => this.#node.downgradeEnabled(done));
+    const outcome = await new Promise<boolean | EtcdError>((done) =>
+      this.#node.downgradeEnabled(done),
+    );
     if (isEtcdError(outcome)) {
       answerError(response, 500, `failed linearized read: ${outcome.message}`);
       return;
@@ -208,10 +214,6 @@ export class MemberRoutes {
       return undefined;
     }
   }
-}
-
-function ask<T>(question: (done: Done<T>) => void): Promise<T | EtcdError> {
-  return new Promise(question);
 }
 
 function membersJson(members: readonly Member[]): string {

@@ -6,7 +6,6 @@ import { encodeMessage } from '../../../lib/proto/gen/raft.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { POST_ANSWER_BYTES_MAX } from './limits.ts';
-import { MessageQueue } from './message-queue.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
 import { askPeer } from './peer-request.ts';
@@ -21,19 +20,19 @@ const PIPELINE_WORKERS = 4;
 
 export class Pipeline {
   readonly #peer: PeerContext;
-  readonly #queue: MessageQueue;
+  readonly #queue: Message[] = [];
   #busyCount = 0;
   #isStopped = false;
 
   constructor(peer: PeerContext) {
     this.#peer = peer;
-    this.#queue = new MessageQueue(PIPELINE_QUEUE_MAX);
     peer.logger.info('started HTTP pipelining with remote peer', this.#fields());
   }
 
   /** Returns false if the queue is full. */
   send(message: Message): boolean {
-    if (this.#isStopped || !this.#queue.push(message)) return false;
+    if (this.#isStopped || this.#queue.length >= PIPELINE_QUEUE_MAX) return false;
+    this.#queue.push(message);
     this.#startWorker();
     return true;
   }
@@ -41,7 +40,7 @@ export class Pipeline {
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    this.#queue.clear();
+    this.#queue.length = 0;
     this.#peer.logger.info('stopped HTTP pipelining with remote peer', this.#fields());
   }
 
@@ -53,9 +52,9 @@ export class Pipeline {
   }
 
   #startWorker(): void {
-    if (this.#busyCount >= PIPELINE_WORKERS || this.#queue.count === 0) return;
-    const message = this.#queue.peek(0);
-    this.#queue.drop(1);
+    if (this.#busyCount >= PIPELINE_WORKERS) return;
+    const message = this.#queue.shift();
+    if (message === undefined) return;
     this.#busyCount++;
     const body = encodeMessage(message);
     this.#post(body).then(

@@ -11,6 +11,7 @@
 
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { at } from '../../../lib/base/assert.ts';
 import {
   clearInterval,
   clearTimeout,
@@ -22,7 +23,6 @@ import { formatId } from '../member.ts';
 import { allocateChunk, LINE_END_BYTES } from './chunk.ts';
 import { FrameOutput, type FrameSize } from './frame-output.ts';
 import { LINK_HEARTBEAT, MessageEncoder, type StreamEncoder } from './message-codec.ts';
-import { MessageQueue } from './message-queue.ts';
 import { MsgAppEncoder } from './msgapp-codec.ts';
 import type { PeerContext } from './peer-context.ts';
 import { STREAM_NAMES, type StreamKind } from './stream-kind.ts';
@@ -42,7 +42,7 @@ const WRITE_BYTES_MAX = 1024 * 1024;
 export class StreamWriter {
   readonly #peer: PeerContext;
   readonly #kind: StreamKind;
-  readonly #queue: MessageQueue;
+  readonly #queue: Message[] = [];
   readonly #fields: Readonly<Record<string, string>>;
   #response: ServerResponse | undefined = undefined;
   #encoder: StreamEncoder;
@@ -52,7 +52,6 @@ export class StreamWriter {
   constructor(peer: PeerContext, kind: StreamKind) {
     this.#peer = peer;
     this.#kind = kind;
-    this.#queue = new MessageQueue(STREAM_QUEUE_MAX);
     this.#fields = {
       'stream-writer-type': STREAM_NAMES[kind],
       'local-member-id': formatId(peer.identity.localId),
@@ -91,11 +90,13 @@ export class StreamWriter {
 
   /** Queues a message for the next `flush`. Returns false if the queue is full. */
   send(message: Message): boolean {
-    return this.#queue.push(message);
+    if (this.#queue.length >= STREAM_QUEUE_MAX) return false;
+    this.#queue.push(message);
+    return true;
   }
 
   flush(): void {
-    while (this.#response !== undefined && this.#deadline === undefined && this.#queue.count > 0) {
+    while (this.#response !== undefined && this.#deadline === undefined && this.#queue.length > 0) {
       this.#writeBatch(this.#response);
     }
   }
@@ -107,7 +108,7 @@ export class StreamWriter {
 
   stop(): void {
     // Clear the queue first, so that a stopped peer is not reported as unreachable.
-    this.#queue.clear();
+    this.#queue.length = 0;
     this.#detach();
     this.#peer.logger.info('stopped TCP streaming connection with remote peer', this.#fields);
   }
@@ -120,13 +121,15 @@ export class StreamWriter {
     const queue = this.#queue;
     const size: FrameSize = { copiedBytes: 0, insertedBytes: 0 };
     let count = 0;
-    while (count < queue.count && size.copiedBytes + size.insertedBytes < WRITE_BYTES_MAX) {
-      this.#encoder.plan(queue.peek(count), size);
+    while (count < queue.length && size.copiedBytes + size.insertedBytes < WRITE_BYTES_MAX) {
+      this.#encoder.plan(at(queue, count), size);
       count++;
     }
     const out = outputFor(size);
-    for (let i = 0; i < count; i++) this.#encoder.write(queue.peek(i), out);
-    queue.drop(count);
+    for (let i = 0; i < count; i++) this.#encoder.write(at(queue, i), out);
+    // At once, since each message may hold a megabyte.
+    if (count === queue.length) queue.length = 0;
+    else queue.splice(0, count);
     this.#write(response, out, size);
   }
 
@@ -179,8 +182,8 @@ export class StreamWriter {
     this.#deadline = undefined;
     if (isBlocked) response.destroy();
     else response.end();
-    if (this.#queue.count > 0) {
-      this.#queue.clear();
+    if (this.#queue.length > 0) {
+      this.#queue.length = 0;
       this.#peer.raft.reportUnreachable(this.#peer.id);
     }
     return true;

@@ -7,7 +7,7 @@
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
+import { type Cancel, type Scheduler, wait } from '../../../lib/process/scheduler.ts';
 import type { LeaseOf } from '../../mvcc/index-checkpoint.ts';
 import type { RestoreJob } from '../../mvcc/restore-job.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
@@ -215,7 +215,8 @@ export class IndexKeeper {
         await file.write(piece);
         // Snapshots and compactions take priority, because callers wait for them.
         const isBusy = !this.#isIdle || (backend.openReadCount?.() ?? 0) > 0;
-        if (!this.#isStopping && isBusy) await this.#pause(tookMs * (CHECKPOINT_BUSY_FACTOR - 1));
+        if (!this.#isStopping && isBusy)
+          await wait(this.#deps.scheduler, tookMs * (CHECKPOINT_BUSY_FACTOR - 1));
       }
     } catch (error) {
       await file.abandon().catch(() => undefined);
@@ -236,11 +237,5 @@ export class IndexKeeper {
     if (isComplete) return file.publish();
     await file.abandon();
     return false;
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#deps.scheduler.after(delayMs, resolve);
-    });
   }
 }

@@ -1,6 +1,6 @@
 // Tells how the watchers that were current cope with the writes, and which keys the lagging ones
-// watch, so that writes of those keys can be paced (server/node/propose/write-pacer.ts). A watcher that
-// began in the past counts once it has caught up.
+// watch, so that writes of those keys can be paced (server/node/propose/write-pacer.ts). A watcher
+// that began in the past counts once it has caught up.
 
 import { Prng } from '../../../lib/base/prng.ts';
 import { findRange, insertRange, overlaps, type RangeNode } from './range-tree.ts';

@@ -10,38 +10,31 @@ import type { OwnProposer } from '../api.ts';
 import { PENDING_PROPOSALS_MAX } from '../limits.ts';
 import type { ProposalListener } from './proposals.ts';
 
-export interface NoSpaceAlarmPort {
+export interface NoSpaceAlarmDeps {
+  readonly node: OwnProposer;
+  readonly memberId: bigint;
+  readonly quotaBytes: number;
+  readonly logger: Logger;
   isRaised(): boolean;
-  /** Proposes the alarm, and calls `done` when it is active or the proposal failed. */
-  propose(done: () => void): void;
-}
-
-/** Logs that the quota is used up, and proposes the alarm; `done` as for the port's `propose`. */
-export function proposeNoSpace(
-  node: OwnProposer,
-  { memberId, logger }: { readonly memberId: bigint; readonly logger: Logger },
-  quotaBytes: number,
-  done: () => void,
-): void {
-  logger.warn('exceeded backend quota; raising alarm', { 'quota-size-bytes': quotaBytes });
-  const request = { action: AlarmAction.activate, memberId, alarm: AlarmType.nospace };
-  node.proposeOwn(PayloadField.alarm, encodeAlarmRequest(request), done);
 }
 
 export class NoSpaceAlarm {
-  readonly #port: NoSpaceAlarmPort;
+  readonly #deps: NoSpaceAlarmDeps;
   #waiting: ProposalListener[] = [];
   #isRaising = false;
 
-  constructor(port: NoSpaceAlarmPort) {
-    this.#port = port;
+  constructor(deps: NoSpaceAlarmDeps) {
+    this.#deps = deps;
   }
 
   /** Does nothing if the alarm is already proposed or active. */
   raise(): void {
-    if (this.#isRaising || this.#port.isRaised()) return;
+    if (this.#isRaising || this.#deps.isRaised()) return;
     this.#isRaising = true;
-    this.#port.propose(() => {
+    const { node, memberId, quotaBytes, logger } = this.#deps;
+    logger.warn('exceeded backend quota; raising alarm', { 'quota-size-bytes': quotaBytes });
+    const request = { action: AlarmAction.activate, memberId, alarm: AlarmType.nospace };
+    node.proposeOwn(PayloadField.alarm, encodeAlarmRequest(request), () => {
       this.#isRaising = false;
       const waiting = this.#waiting;
       this.#waiting = [];
@@ -51,7 +44,7 @@ export class NoSpaceAlarm {
 
   /** Raises the alarm, and refuses a request once that is done. */
   refuse(listener: ProposalListener): void {
-    if (this.#port.isRaised() || this.#waiting.length >= PENDING_PROPOSALS_MAX) {
+    if (this.#deps.isRaised() || this.#waiting.length >= PENDING_PROPOSALS_MAX) {
       listener.onOutcome(new EtcdError('noSpace'));
       return;
     }

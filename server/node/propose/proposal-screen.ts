@@ -4,6 +4,7 @@
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
+import { addCount } from '../../../lib/base/fair-share.ts';
 import { LongWork } from '../../../lib/process/long-work.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { Applier } from '../../apply/applier.ts';
@@ -128,13 +129,11 @@ export class ProposalScreen {
   }
 
   #countGrant(user: string, listener: ProposalListener): ProposalListener {
-    this.#granting.set(user, (this.#granting.get(user) ?? 0) + 1);
+    addCount(this.#granting, user, 1);
     return {
       caller: listener.caller,
       onOutcome: (outcome) => {
-        const count = (this.#granting.get(user) ?? 0) - 1;
-        if (count > 0) this.#granting.set(user, count);
-        else this.#granting.delete(user);
+        addCount(this.#granting, user, -1);
         listener.onOutcome(outcome);
       },
     };

@@ -1,5 +1,5 @@
 // Goal: a base is a snapshot with its hash, and never fills the disk. Method: a real store, and a
-// free space that the test chooses. A failure means a backup that cannot be restored, or a full disk.
+// free space that the test chooses. A failure means an unusable backup, or a full disk.
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';

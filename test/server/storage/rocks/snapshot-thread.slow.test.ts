@@ -1,4 +1,4 @@
-// Goal: a snapshot, with a thread or without, holds exactly the commits before its view, whatever the
+// Goal: a snapshot made on any thread holds exactly the commits before its view, whatever the
 // event loop does to the store meanwhile, and an abort or closing the store ends the thread.
 // Method: a process of its own (threads of the test runner cannot load the sources) exports while
 // it writes; the file is read back here. A failure means a snapshot whose content and index do not
