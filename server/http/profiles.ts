@@ -93,30 +93,26 @@ function profileResponse(body: string | Uint8Array): HttpResponse {
 }
 
 async function takeCpuProfile(durationMs: number, isPprof: boolean): Promise<string | Uint8Array> {
-  const session = new Session();
-  session.connect();
-  try {
-    await session.post('Profiler.enable');
-    await session.post('Profiler.start');
-    await sleep(durationMs);
-    const { profile } = await session.post('Profiler.stop');
-    if (isPprof) return await (await import('./pprof.ts')).cpuPprof(profile, durationMs);
-    return JSON.stringify(profile);
-  } finally {
-    session.disconnect();
-  }
+  using session = openSession();
+  await session.post('Profiler.enable');
+  await session.post('Profiler.start');
+  await sleep(durationMs);
+  const { profile } = await session.post('Profiler.stop');
+  if (isPprof) return await (await import('./pprof.ts')).cpuPprof(profile, durationMs);
+  return JSON.stringify(profile);
 }
 
 async function takeHeapProfile(durationMs: number, isPprof: boolean): Promise<string | Uint8Array> {
+  using session = openSession();
+  await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_SAMPLE_BYTES });
+  await sleep(durationMs);
+  const { profile } = await session.post('HeapProfiler.stopSampling');
+  if (isPprof) return await (await import('./pprof.ts')).heapPprof(profile, durationMs);
+  return JSON.stringify(profile);
+}
+
+function openSession(): Session & Disposable {
   const session = new Session();
   session.connect();
-  try {
-    await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_SAMPLE_BYTES });
-    await sleep(durationMs);
-    const { profile } = await session.post('HeapProfiler.stopSampling');
-    if (isPprof) return await (await import('./pprof.ts')).heapPprof(profile, durationMs);
-    return JSON.stringify(profile);
-  } finally {
-    session.disconnect();
-  }
+  return Object.assign(session, { [Symbol.dispose]: () => session.disconnect() });
 }

@@ -5,7 +5,7 @@ import { close, fstatSync, open, openSync, write } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Logger, LogRotation } from '../../lib/base/logger.ts';
-import { makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
+import { ignoreMissing, makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
 import { hasCode } from '../../lib/process/files.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import { within } from '../../lib/process/scheduler.ts';
@@ -185,9 +185,7 @@ export class AuditFile {
     const path = this.#path;
     this.#rotatedMs = Math.max(Date.now(), this.#rotatedMs + 1);
     const backup = backupName(basename(path), this.#rotatedMs, this.#rotation.localTime);
-    await move(path, join(dirname(path), backup)).catch((error: unknown) => {
-      if (!hasCode(error, 'ENOENT')) throw error;
-    });
+    await move(path, join(dirname(path), backup)).catch(ignoreMissing);
     const old = this.#fd;
     this.#fd = await promisify(open)(path, 'a', FILE_MODE);
     this.#fileBytes = 0;

@@ -1,6 +1,7 @@
 // The gateway's interfaces to the rest of the server. Types only.
 
 import type { Owner } from '../../../lib/base/fair-share.ts';
+import type { LocalCall } from '../../rpc/grpc/local-call.ts';
 import type { LocalCaller, LocalRequest } from '../../rpc/grpc/types.ts';
 import type { HttpRequest } from '../types.ts';
 import type { ErrorForm } from './errors.ts';
@@ -19,16 +20,7 @@ export interface GatewayCallRequest extends LocalRequest {
 }
 
 /** A call to the same services that gRPC clients use. */
-export interface GatewayCall {
-  /** Sends a message with its gRPC prefix. The buffer may be reused afterwards. */
-  send(framed: Uint8Array): boolean;
-  end(): void;
-  /** All messages given so far are on their way to the client. */
-  taken(): void;
-  /** Reports bytes that were written to the socket, which shows that the client is reading. */
-  moved(sizeBytes: number): void;
-  cancel(): void;
-}
+export type GatewayCall = Pick<LocalCall, 'send' | 'end' | 'taken' | 'moved' | 'cancel'>;
 
 export interface GatewayPorts {
   /** The owner whose share of `concurrentCallsMax` the request uses. */

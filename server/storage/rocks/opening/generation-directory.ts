@@ -16,7 +16,12 @@ import type { StoreCompression } from '../../../../lib/base/backend.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { diskSpaceOf } from '../../../../lib/process/disk-space.ts';
-import { makeDirectories, replaceFile, syncFile } from '../../../../lib/process/durable-files.ts';
+import {
+  ignoreMissing,
+  makeDirectories,
+  replaceFile,
+  syncFile,
+} from '../../../../lib/process/durable-files.ts';
 import { hasCode } from '../../../../lib/process/files.ts';
 import { lockedError, StoreOpenError } from '../errors.ts';
 import { isMarkedCompressed, markCompressed } from '../generations/compression.ts';
@@ -321,11 +326,8 @@ export async function holdsWrites(directory: string): Promise<boolean> {
 }
 
 async function listGenerations(directory: string): Promise<string[]> {
-  const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) => {
-    if (hasCode(error, 'ENOENT')) return [];
-    throw error;
-  });
-  return entries
+  const entries = await readdir(directory, { withFileTypes: true }).catch(ignoreMissing);
+  return (entries ?? [])
     .filter((entry) => entry.isDirectory() && GENERATION_NAME.test(entry.name))
     .map((entry) => entry.name);
 }

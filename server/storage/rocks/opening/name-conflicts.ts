@@ -4,7 +4,7 @@
 import { mkdtemp, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Logger } from '../../../../lib/base/logger.ts';
-import { hasCode } from '../../../../lib/process/files.ts';
+import { ignoreMissing } from '../../../../lib/process/durable-files.ts';
 import { GENERATION_NAME } from '../generations/pointer.ts';
 import { SYNCED_FILE } from '../generations/synced-logs.ts';
 import { CHECKPOINT_FILE } from '../limits.ts';
@@ -22,11 +22,8 @@ export async function moveStrangers(store: string, live: string, logger: Logger)
 }
 
 async function strangersIn(directory: string): Promise<string[]> {
-  const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) => {
-    if (hasCode(error, 'ENOENT')) return [];
-    throw error;
-  });
-  return entries
+  const entries = await readdir(directory, { withFileTypes: true }).catch(ignoreMissing);
+  return (entries ?? [])
     .filter((entry) =>
       entry.isDirectory()
         ? FILES.includes(entry.name)
