@@ -23,7 +23,6 @@ import {
   type UserOptions,
 } from './auth-record.ts';
 import { isPermissionRange, type KeyRange, KeyRanges } from './key-ranges.ts';
-import { SHARED_PERMISSIONS_MIN, SHARED_ROLES_MAX } from './limits.ts';
 import { type GivenPassword, hashOf } from './password.ts';
 import { withoutPermission, withPermission } from './permissions.ts';
 import {
@@ -33,6 +32,12 @@ import {
   type StoredPassword,
   type TokenKeeper,
 } from './types.ts';
+
+/** A role with this many permissions is sorted once for all its users. Fewer take microseconds. */
+const SHARED_PERMISSIONS_MIN = 16;
+
+/** The largest roles of a user that are shared. Each costs a check one more binary search. */
+const SHARED_ROLES_MAX = 4;
 
 /** This role grants every permission. It need not exist as a record. */
 export const ROOT = 'root';
