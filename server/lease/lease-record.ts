@@ -1,7 +1,6 @@
 // Encodes and decodes stored leases. The key is the ID as 8 big-endian bytes; the value is
 // leasepb.Lease {ID 1, TTL 2, RemainingTTL 3}. Decoding is by hand, to refuse unknown fields.
 
-import { uint64Bytes } from '../../lib/base/bytes.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { encodeLease } from '../../lib/proto/gen/lease.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
@@ -16,11 +15,6 @@ export interface LeaseRecord {
   readonly ttlSeconds: number;
   /** The remaining TTL at the last checkpoint, or 0 without one. */
   readonly remainingTtlSeconds: number;
-}
-
-/** The key of a lease in its bucket. */
-export function leaseKey(id: bigint): Uint8Array {
-  return uint64Bytes(id);
 }
 
 export function encodeLeaseRecord(record: LeaseRecord): Uint8Array {

@@ -7,7 +7,7 @@
 // etcd: server/lease/lessor.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
-import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EMPTY_BYTES, uint64Bytes } from '../../lib/base/bytes.ts';
 import { DueHeap } from '../../lib/base/due-heap.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { compareMinorVersions } from '../../lib/base/version.ts';
@@ -22,7 +22,7 @@ import {
   lifeMs,
   NOT_STARTED,
 } from './lease.ts';
-import { decodeLeaseRecord, encodeLeaseRecord, leaseKey } from './lease-record.ts';
+import { decodeLeaseRecord, encodeLeaseRecord } from './lease-record.ts';
 import { KEY_SHARDS, LEASE_STEP_COUNT, LEASES_REVOKED_PER_SECOND } from './limits.ts';
 import type { LeaseMetrics } from './metrics.ts';
 import { spreadExpiries } from './spread.ts';
@@ -188,7 +188,7 @@ export class Lessor {
     this.#expiries.remove(lease);
     if (lease.checkpoint !== undefined) this.#checkpoints.remove(lease.checkpoint);
     // It may remain in #fresh or in a promotion, which both skip revoked leases.
-    this.#backend.delete('lease', leaseKey(id));
+    this.#backend.delete('lease', uint64Bytes(id));
     this.#options.metrics?.revoked.inc();
     return keys;
   }
@@ -493,7 +493,7 @@ export class Lessor {
       ttlSeconds: lease.ttlSeconds,
       remainingTtlSeconds: lease.remainingTtlSeconds,
     });
-    this.#backend.put('lease', leaseKey(lease.id), record);
+    this.#backend.put('lease', uint64Bytes(lease.id), record);
   }
 
   #mustGet(id: bigint): Lease {

@@ -6,7 +6,9 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { compareMinor, maybeParseVersion, type Version } from '../../../lib/base/version.ts';
 import type { MemberId } from '../../raft/types.ts';
 import { formatId, maybeParseId } from '../member.ts';
-import { VERSION_UNSAID } from './peer-versions.ts';
+
+/** The version assumed when none is sent, as by etcd 2.0. etcd: rafthttp/util.go. */
+const VERSION_UNSAID: Version = { major: 2, minor: 0, patch: 0 };
 
 /** This member's identity in peer requests. */
 export interface Identity {

@@ -11,7 +11,7 @@
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { utf8Text } from '../../../lib/base/bytes.ts';
-import { compareMinor, maybeParseVersion } from '../../../lib/base/version.ts';
+import { compareMinor } from '../../../lib/base/version.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Message } from '../../raft/types.ts';
@@ -29,7 +29,6 @@ import {
   readVersion,
   requestHeaders,
 } from './peer-headers.ts';
-import { hasStreams } from './peer-versions.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { STREAM_NAMES, STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
 
@@ -178,10 +177,9 @@ export class StreamReader {
   }
 
   #speaksStreams(response: IncomingMessage): boolean {
-    const local = maybeParseVersion(this.#peer.identity.serverVersion);
     const remote = readVersion(response.headers, 'x-server-version');
-    if (remote === undefined || local === undefined) return false;
-    return compareMinor(remote, local) >= 0 || hasStreams(remote);
+    // etcd has had both kinds of streams since 2.1.
+    return remote !== undefined && compareMinor(remote, { major: 2, minor: 1, patch: 0 }) >= 0;
   }
 
   #judge(request: ClientRequest, response: IncomingMessage, url: string): void {

@@ -1,12 +1,13 @@
 // Creates a log, whose first segment appears atomically. The directory may already exist and hold
 // other entries, such as a mount point's `lost+found`.
+
 import { dirname } from 'node:path';
+import { encodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import { type FileSystem, syncDirectory } from '../file-system.ts';
 import { RecordEncoder, RecordType } from './record-encoder.ts';
 import { freeReserveNames } from './reserve-names.ts';
 import { parseSegmentName, type SegmentName, segmentName } from './segment-name.ts';
 import { WalError } from './wal-error.ts';
-import { encodeWalSnapshot } from './wal-messages.ts';
 
 export interface NewLog {
   readonly fileSystem: FileSystem;
@@ -31,7 +32,7 @@ export function createLog(log: NewLog): {
   const encoder = new RecordEncoder(0);
   encoder.addCrc();
   encoder.addData(RecordType.metadata, log.metadataBytes);
-  encoder.addData(RecordType.snapshot, encodeWalSnapshot({ index: 0, term: 0 }));
+  encoder.addData(RecordType.snapshot, encodeSnapshot({ index: 0, term: 0, confState: undefined }));
   fileSystem.makeDirectory(directory);
   const temporary = `${directory}/${freeReserveNames(fileSystem, directory)[0]}`;
   try {

@@ -4,6 +4,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { systemCodeOf } from '../../../lib/base/message-of.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import { decodeEntry, decodeHardState } from '../../../lib/proto/gen/raft.ts';
+import { decodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { FileSystem } from '../file-system.ts';
 import { READ_BLOCK_BYTES } from './limits.ts';
@@ -11,7 +12,6 @@ import { asWalError, checkedEntry, type LogStart } from './read-log.ts';
 import { RecordType } from './record-encoder.ts';
 import { RecordReader } from './record-reader.ts';
 import { listSegments, type SegmentName } from './segment-name.ts';
-import { decodeWalSnapshot } from './wal-messages.ts';
 
 /** The position from which reading continues. */
 interface Cursor {
@@ -108,7 +108,7 @@ function committedCount(cursor: Cursor, reader: RecordReader, last: LogStart): n
   }
   if (type === RecordType.snapshot) {
     // Entries that do not lead to a leader's snapshot may never have been committed.
-    const { index, term } = decodeWalSnapshot(bytes.subarray(dataStart, dataEnd));
+    const { index, term } = decodeSnapshot(bytes.subarray(dataStart, dataEnd));
     if (index >= nextIndex && pending[index - nextIndex]?.term !== term) pending.length = 0;
   }
   if (type !== RecordType.entry) return 0;

@@ -6,6 +6,7 @@ import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import { decodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
 import { decodeEntry, decodeHardState } from '../../../lib/proto/gen/raft.ts';
+import { decodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { FileSystem } from '../file-system.ts';
@@ -13,7 +14,7 @@ import { RecordType } from './record-encoder.ts';
 import { RecordReader } from './record-reader.ts';
 import { checkSequence, listSegments, type SegmentName, segmentsFrom } from './segment-name.ts';
 import { WalError } from './wal-error.ts';
-import { decodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-messages.ts';
+import type { WalMetadata, WalSnapshot } from './wal-messages.ts';
 
 /** The snapshot to read from. Every log starts with the record {0, 0}. */
 export interface LogStart {
@@ -179,7 +180,7 @@ class LogReplay {
         this.#takeMetadata(bytes.slice(dataStart, dataEnd), path);
         return;
       case RecordType.snapshot:
-        this.#takeSnapshot(decodeWalSnapshot(bytes.slice(dataStart, dataEnd)));
+        this.#takeSnapshot(decodeSnapshot(bytes.slice(dataStart, dataEnd)));
         return;
       case RecordType.crc:
         return;
@@ -282,7 +283,7 @@ function readMarks(
       if (reader.type === RecordType.state) {
         commit = decodeHardState(reader.bytes, reader.dataStart, reader.dataEnd).commit;
       } else if (reader.type === RecordType.snapshot) {
-        snapshots.push(decodeWalSnapshot(reader.bytes.subarray(reader.dataStart, reader.dataEnd)));
+        snapshots.push(decodeSnapshot(reader.bytes.subarray(reader.dataStart, reader.dataEnd)));
       }
     }
   } catch (error) {

@@ -1,6 +1,5 @@
 // The two WAL-only messages: etcdserverpb.Metadata (the log's member and cluster) and
-// walpb.Snapshot (a starting point for replay).
-import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/wal.ts';
+// walpb.Snapshot (a starting point for replay). Types only.
 import type { ConfState } from '../../raft/types.ts';
 
 /** Identifies the log's member and cluster. */
@@ -18,13 +17,4 @@ export interface WalSnapshot {
    * versions.
    */
   readonly confState?: ConfState | undefined;
-}
-
-export function encodeWalSnapshot({ index, term, confState }: WalSnapshot): Uint8Array {
-  return encodeSnapshot({ index, term, confState });
-}
-
-/** Throws DecodeError. */
-export function decodeWalSnapshot(bytes: Uint8Array): WalSnapshot {
-  return decodeSnapshot(bytes);
 }

@@ -11,6 +11,7 @@ import { asError } from '../../../lib/base/message-of.ts';
 import type { PoolTimer } from '../../../lib/process/pool-timer.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { encodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
+import { encodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
@@ -25,7 +26,7 @@ import { SegmentList } from './segment-list.ts';
 import { listSegments, type SegmentName, segmentName } from './segment-name.ts';
 import { SyncPace } from './sync-pace.ts';
 import { type DurableDone, SyncQueue } from './sync-queue.ts';
-import { encodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-messages.ts';
+import type { WalMetadata, WalSnapshot } from './wal-messages.ts';
 import { type FillTarget, ZeroFiller } from './zero-filler.ts';
 
 /**
@@ -271,7 +272,10 @@ export class Wal {
     );
     if (this.#isEnded()) return;
     this.#encodeDeferred();
-    this.#encoder.addData(RecordType.snapshot, encodeWalSnapshot(snapshot));
+    this.#encoder.addData(
+      RecordType.snapshot,
+      encodeSnapshot({ ...snapshot, confState: snapshot.confState }),
+    );
     if (snapshot.index > this.#lastIndex) this.#lastIndex = snapshot.index;
     this.#finishAppend(true, done);
   }

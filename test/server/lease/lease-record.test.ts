@@ -1,18 +1,19 @@
 // Goal: stored leases are what Go's tools and members store. Method: the worked bytes, random
 // leases and damaged records. A failure means leases lost or mistaken on restart.
+
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { uint64Bytes } from '../../../lib/base/bytes.ts';
 import {
   decodeLeaseRecord,
   encodeLeaseRecord,
   LeaseRecordError,
-  leaseKey,
 } from '../../../server/lease/lease-record.ts';
 
 describe('lease records', () => {
   it('have the bytes of the example', () => {
-    expect([...leaseKey(1n)]).toEqual([0, 0, 0, 0, 0, 0, 0, 1]);
-    expect([...leaseKey(-2n)]).toEqual([255, 255, 255, 255, 255, 255, 255, 254]);
+    expect([...uint64Bytes(1n)]).toEqual([0, 0, 0, 0, 0, 0, 0, 1]);
+    expect([...uint64Bytes(-2n)]).toEqual([255, 255, 255, 255, 255, 255, 255, 254]);
     const record = { id: 1n, ttlSeconds: 60, remainingTtlSeconds: 0 };
     expect([...encodeLeaseRecord(record)]).toEqual([0x08, 0x01, 0x10, 0x3c]);
     const checkpointed = { id: -1n, ttlSeconds: 300, remainingTtlSeconds: 7 };

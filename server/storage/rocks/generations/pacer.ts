@@ -17,7 +17,8 @@ export class Pacer {
   /** Yields to the event loop if the slice's time is used up. */
   async pause(): Promise<void> {
     if (performance.now() - this.#startedAt < SLICE_MS) return;
-    await this.turn();
+    await nextTurn();
+    this.#startedAt = performance.now();
   }
 
   /**
@@ -31,11 +32,5 @@ export class Pacer {
       this.#startedAt = performance.now();
     }
     await this.pause();
-  }
-
-  /** Yields unconditionally. */
-  async turn(): Promise<void> {
-    await nextTurn();
-    this.#startedAt = performance.now();
   }
 }

@@ -5,13 +5,13 @@
 
 import { describe, expect, it } from 'vitest';
 import { decodeMetadata, encodeMetadata } from '../../../../lib/proto/gen/etcdserver.ts';
+import {
+  decodeSnapshot as decodeWalSnapshot,
+  encodeSnapshot as encodeWalSnapshot,
+} from '../../../../lib/proto/gen/wal.ts';
 import { createLog } from '../../../../server/storage/wal/create-log.ts';
 import { RecordEncoder, RecordType } from '../../../../server/storage/wal/record-encoder.ts';
 import { parseSegmentName, segmentName } from '../../../../server/storage/wal/segment-name.ts';
-import {
-  decodeWalSnapshot,
-  encodeWalSnapshot,
-} from '../../../../server/storage/wal/wal-messages.ts';
 import { MemoryFileSystem } from './memory-file-system.ts';
 
 function hex(text: string): string {

@@ -5,6 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { encodeMetadata } from '../../../../lib/proto/gen/etcdserver.ts';
+import { encodeSnapshot as encodeWalSnapshot } from '../../../../lib/proto/gen/wal.ts';
 import {
   type LogContents,
   readLog,
@@ -13,7 +14,6 @@ import {
 import { RecordEncoder, RecordType } from '../../../../server/storage/wal/record-encoder.ts';
 import { segmentName } from '../../../../server/storage/wal/segment-name.ts';
 import { Wal } from '../../../../server/storage/wal/wal.ts';
-import { encodeWalSnapshot } from '../../../../server/storage/wal/wal-messages.ts';
 import { MemoryFileSystem } from './memory-file-system.ts';
 import { CONF_STATE, DIRECTORY, entriesOf, METADATA, reopen, testOptions } from './support.ts';
 
