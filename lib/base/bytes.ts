@@ -104,6 +104,13 @@ export function hex16(value: number): string {
   return value.toString(16).padStart(16, '0');
 }
 
+/** The numbers that the groups of `pattern` find in such a name. None unless all are safe. */
+export function hexNumbersIn(name: string, pattern: RegExp): number[] {
+  const [, ...groups] = pattern.exec(name) ?? [];
+  const numbers = groups.map((digits) => Number.parseInt(digits, 16));
+  return numbers.every(Number.isSafeInteger) ? numbers : [];
+}
+
 /** Encodes the value as eight big-endian bytes. */
 export function uint64Bytes(value: bigint): Uint8Array {
   const bytes = new Uint8Array(8);

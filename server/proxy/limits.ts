@@ -6,8 +6,5 @@
  */
 export const DIAL_TIMEOUT_MS = 5_000;
 
-/** etcd: grpcproxy retries registration and discovery once a second. */
-export const REGISTER_RETRY_MS = 1_000;
-
 /** Grace period for in-flight calls at shutdown, the same as on a member. */
 export const CALLS_GRACE_MS = 5_000;

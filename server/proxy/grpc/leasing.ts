@@ -2,7 +2,7 @@
 // while an entry under the prefix marks it as the owner. A write through any proxy with the same
 // prefix first revokes that entry. The entries are compatible with etcd's proxies, which can run
 // alongside ours. etcd: client/v3/leasing.
-import { setTimeout as wait } from 'node:timers/promises';
+
 import type { EtcdClient } from '../../../client/client.ts';
 import {
   compareCreate,
@@ -18,7 +18,6 @@ import { concatBytes, equalBytes, prefixRangeEnd, utf8Text } from '../../../lib/
 import type { Clock } from '../../../lib/base/clock.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Event, EventType, type KeyValue } from '../../../lib/proto/gen/kv.ts';
 import {
   type Compare,
@@ -31,9 +30,10 @@ import {
   type TxnResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
-import { CALLS_GRACE_MS, REGISTER_RETRY_MS } from '../limits.ts';
+import { CALLS_GRACE_MS } from '../limits.ts';
 import { type LeasedAnswer, LeasedKeys } from './leased-keys.ts';
 import type { KeyRange } from './range-index.ts';
+import { keepTrying } from './registration.ts';
 import { tokenOf, type Upstream } from './upstream.ts';
 
 /** How long a crashed proxy blocks writes to its keys. etcd: client/v3/concurrency. */
@@ -74,7 +74,10 @@ export class Leasing {
   }
 
   start(): void {
-    this.#ended = this.#run();
+    const { logger } = this.#options;
+    this.#ended = keepTrying(this.#abort.signal, logger, 'lost the leased keys', () =>
+      this.#hold(),
+    );
   }
 
   /** Releases the keys, so that other proxies can write them without waiting for lease expiry. */
@@ -194,20 +197,6 @@ export class Leasing {
       compare: [compareCreate(key, '=', createRevision)],
       success: [deleteOp(key)],
     });
-  }
-
-  async #run(): Promise<void> {
-    const { signal } = this.#abort;
-    while (!signal.aborted) {
-      try {
-        await this.#hold();
-      } catch (error) {
-        if (!signal.aborted) {
-          this.#options.logger.warn('lost the leased keys', { error: messageOf(error) });
-        }
-      }
-      await wait(REGISTER_RETRY_MS, undefined, { signal }).catch(() => undefined);
-    }
   }
 
   /** Holds a lease and watches its entries until the lease or the watch fails. */

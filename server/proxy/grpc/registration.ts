@@ -9,7 +9,9 @@ import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { EventType, type KeyValue } from '../../../lib/proto/gen/kv.ts';
-import { REGISTER_RETRY_MS } from '../limits.ts';
+
+/** etcd: grpcproxy retries registration and discovery once a second. */
+const REGISTER_RETRY_MS = 1_000;
 
 export interface RegistrationOptions {
   readonly client: EtcdClient;
@@ -41,26 +43,15 @@ export class Registration {
   }
 
   start(): void {
-    void this.#repeat('failed to create a session', () => this.#register());
-    void this.#repeat('failed to establish endpoint watch', () => this.#follow());
+    const [{ signal }, { logger }] = [this.#abort, this.#options];
+    void keepTrying(signal, logger, 'failed to create a session', () => this.#register());
+    void keepTrying(signal, logger, 'failed to establish endpoint watch', () => this.#follow());
   }
 
   /** Deletes the entry, so that clients stop discovering this proxy. */
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.#session?.close();
-  }
-
-  async #repeat(problem: string, task: () => Promise<void>): Promise<void> {
-    const { signal } = this.#abort;
-    while (!signal.aborted) {
-      try {
-        await task();
-      } catch (error) {
-        if (!signal.aborted) this.#options.logger.warn(problem, { error: messageOf(error) });
-      }
-      await wait(REGISTER_RETRY_MS, undefined, { signal }).catch(() => undefined);
-    }
   }
 
   /** Resolves when the entry is lost. */
@@ -107,6 +98,21 @@ export class Registration {
   #add({ key, value }: KeyValue): void {
     const entry = maybeEntry(utf8Text(value));
     if (entry !== undefined) this.#entries.set(utf8Text(key), entry);
+  }
+}
+
+/** Runs a task again whenever it ends, until an abort. Its failures are logged as `problem`. */
+export async function keepTrying(
+  signal: AbortSignal,
+  logger: Logger,
+  problem: string,
+  task: () => Promise<void>,
+): Promise<void> {
+  while (!signal.aborted) {
+    await task().catch((error: unknown) => {
+      if (!signal.aborted) logger.warn(problem, { error: messageOf(error) });
+    });
+    await wait(REGISTER_RETRY_MS, undefined, { signal }).catch(() => undefined);
   }
 }
 

@@ -1,7 +1,7 @@
 // The name and encoding of a `.snap` file: a raftpb.Snapshot wrapped in snappb.Snapshot{crc, data}.
 // etcd: server/etcdserver/api/snap/snapshotter.go.
 
-import { hex16 } from '../../../lib/base/bytes.ts';
+import { hex16, hexNumbersIn } from '../../../lib/base/bytes.ts';
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/raft.ts';
 import {
@@ -36,20 +36,13 @@ export function snapDatabaseName(index: number): string {
 }
 
 export function parseSnapName(name: string): SnapName | undefined {
-  const match = SNAP_PATTERN.exec(name);
-  if (match === null) return undefined;
-  const term = Number.parseInt(match[1] ?? '', 16);
-  const index = Number.parseInt(match[2] ?? '', 16);
-  if (!Number.isSafeInteger(term) || !Number.isSafeInteger(index)) return undefined;
-  return { name, term, index };
+  const [term, index] = hexNumbersIn(name, SNAP_PATTERN);
+  return term === undefined || index === undefined ? undefined : { name, term, index };
 }
 
 /** The index in a received database's name. */
 export function parseSnapDatabaseName(name: string): number | undefined {
-  const match = SNAP_DATABASE_PATTERN.exec(name);
-  if (match === null) return undefined;
-  const index = Number.parseInt(match[1] ?? '', 16);
-  return Number.isSafeInteger(index) ? index : undefined;
+  return hexNumbersIn(name, SNAP_DATABASE_PATTERN)[0];
 }
 
 /** The bytes of a file. */

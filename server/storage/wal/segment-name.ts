@@ -1,7 +1,7 @@
 // Names segment files and selects those to read. `%016x-%016x.wal` holds the sequence number and
 // the first index that the segment may contain.
 
-import { hex16 } from '../../../lib/base/bytes.ts';
+import { hex16, hexNumbersIn } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { FileSystem } from '../file-system.ts';
 import { WalError } from './wal-error.ts';
@@ -23,11 +23,8 @@ export function segmentName(sequence: number, firstIndex: number): SegmentName {
 
 /** The parts of a segment's name, or undefined for any other file. */
 export function parseSegmentName(name: string): SegmentName | undefined {
-  const match = SEGMENT_PATTERN.exec(name);
-  if (match === null) return undefined;
-  const sequence = Number.parseInt(match[1] ?? '', 16);
-  const firstIndex = Number.parseInt(match[2] ?? '', 16);
-  if (!Number.isSafeInteger(sequence) || !Number.isSafeInteger(firstIndex)) return undefined;
+  const [sequence, firstIndex] = hexNumbersIn(name, SEGMENT_PATTERN);
+  if (sequence === undefined || firstIndex === undefined) return undefined;
   return { name, sequence, firstIndex };
 }
 
