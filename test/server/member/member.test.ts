@@ -126,8 +126,8 @@ class Member {
     return response.text();
   }
 
-  /** The files of snapshots on their way. */
-  exports(): string[] {
+  /** Temporary files beside the Raft snapshots. */
+  temporaryFiles(): string[] {
     const names = readdirSync(join(this.#dataDir, 'member/snap'));
     return names.filter((name) => name.startsWith('tmp'));
   }
@@ -303,12 +303,11 @@ describe('snapshots', () => {
     const first = Array.from({ length: CLIENT_EXPORTS_MAX }, () => new SnapshotCall(member));
     calls.push(...first);
     await Promise.all(first.map(({ begun }) => begun));
-    expect(member.exports()).toHaveLength(CLIENT_EXPORTS_MAX);
+    expect(member.temporaryFiles()).toEqual([]);
     const [next, last] = [new SnapshotCall(member), new SnapshotCall(member)];
     calls.push(next, last);
     first[0]?.leave();
     await Promise.race([next.begun, last.begun]);
-    expect(member.exports()).toHaveLength(CLIENT_EXPORTS_MAX);
     member.process.signal('SIGTERM');
     // The one that waits is told without having read; from then on the others have nothing more to
     // read.
@@ -317,8 +316,9 @@ describe('snapshots', () => {
     for (const call of left) call.read();
     for (const call of left) expect(await call.ended).toBe('14 etcdserver: server stopped');
     expect(await member.process.exited).toEqual({ code: null, signal: 'SIGTERM' });
-    expect(member.exports()).toEqual([]);
     const { log } = member.process;
+    // Of the two that waited, only one got the place that became free.
+    expect(log.match(/sending database snapshot to client/g)).toHaveLength(CLIENT_EXPORTS_MAX + 1);
     const stopLog = log.slice(log.indexOf('closing etcd server'));
     expect(stopLog).not.toContain('sending database snapshot to client');
   });
