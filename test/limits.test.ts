@@ -20,8 +20,10 @@ describe('limits', () => {
   const product = sources.filter(({ path }) => PRODUCT.test(path));
 
   it('have a name', () => {
+    // A table of times in limits.ts is a named constant too.
+    const users = product.filter(({ path }) => !path.endsWith('/limits.ts'));
     expect(
-      product.flatMap(({ path, code }) => unnamedIn(code).map((name) => `${path} ${name}`)),
+      users.flatMap(({ path, code }) => unnamedIn(code).map((name) => `${path} ${name}`)),
     ).toEqual([]);
   });
 
