@@ -21,7 +21,7 @@ class TermsError extends Error {
 }
 
 /** Listens on `address` (host:port) and sets the failpoints in `initial` (name=terms;...). */
-export async function openFailpointServer(
+export function openFailpointServer(
   address: string,
   initial: string,
   logger: Logger,
@@ -43,8 +43,8 @@ export async function openFailpointServer(
       response.end(`${messageOf(error)}\n`);
     });
   });
-  await once(server.listen(Number(address.slice(portAt + 1)), host), 'listening');
-  return server;
+  server.listen(Number(address.slice(portAt + 1)), host);
+  return once(server, 'listening').then(() => server);
 }
 
 /** The port has no authentication. */
