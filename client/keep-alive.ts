@@ -68,7 +68,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
   wasInterrupted = false;
   readonly #send: (keeper: LeaseKeeper) => void;
   readonly #release: (keeper: LeaseKeeper) => void;
-  #resolveDone: (failure: CallFailure | undefined) => void;
+  readonly #resolveDone: (failure: CallFailure | undefined) => void;
   #timer: NodeJS.Timeout | undefined;
   #deadlineMs: number;
   #ended: boolean;
@@ -83,10 +83,9 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
     this.id = id;
     this.#send = send;
     this.#release = release;
-    this.#resolveDone = ignore;
-    this.done = new Promise((resolve) => {
-      this.#resolveDone = resolve;
-    });
+    const { promise, resolve } = Promise.withResolvers<CallFailure | undefined>();
+    this.done = promise;
+    this.#resolveDone = resolve;
     this.#timer = undefined;
     this.#deadlineMs = deadlineOf(granted);
     this.#ended = false;
@@ -188,7 +187,7 @@ export class KeepAliveStream {
   /** One renewal on a stream of its own, retried as a read is. */
   async once(id: bigint, options: CallOptions): Promise<LeaseKeepAliveResponse> {
     const deadlineMs = this.#caller.deadlineMs(options);
-    const search = new LeaderSearch(this.#caller.pool, options);
+    const search = new LeaderSearch(this.#caller.pool, options, deadlineMs);
     for (;;) {
       const timeoutMs = deadlineMs - Date.now();
       const stream = await this.#caller.bidiStream(KEEP_ALIVE, {
@@ -257,7 +256,7 @@ export class KeepAliveStream {
       for (const keepers of this.#keepers.values()) {
         for (const keeper of keepers) keeper.wasInterrupted = true;
       }
-      await wait(KEEP_ALIVE_RECONNECT_MS, undefined, { signal }).catch(ignore);
+      await wait(KEEP_ALIVE_RECONNECT_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 
@@ -368,8 +367,4 @@ function isPassing(failure: CallFailure): boolean {
     status === GrpcStatus.deadlineExceeded ||
     status === GrpcStatus.unauthenticated
   );
-}
-
-function ignore(): void {
-  // The loop checks the signal.
 }

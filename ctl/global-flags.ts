@@ -3,6 +3,7 @@
 
 import type { EtcdClient } from '../client/client.ts';
 import type { DialFailure } from '../client/dial-failure.ts';
+import { SEND_BYTES_MAX } from '../client/limits.ts';
 import { readTlsFiles, type TlsOptions } from '../client/tls.ts';
 import type { Credentials } from '../client/token.ts';
 import { variableOf } from '../lib/base/flag-variable.ts';
@@ -18,12 +19,18 @@ import { askSecret } from '../lib/command-line/terminal.ts';
 import { writeError } from '../lib/process/output.ts';
 import { checkAuthorities, checkKeyPair } from '../lib/process/tls-problems.ts';
 import { clientCall, errorText } from './failure.ts';
+import { boolFlag, durationFlag, intFlag, textFlag } from './flag-specs.ts';
 import { KEEP_ALIVE_TIME_MIN_MS } from './limits.ts';
 import { Display } from './print/display.ts';
 
 export const GLOBAL_FLAGS: readonly FlagSpec[] = [
-  text('endpoints', 'client URLs of the members, separated by commas', '127.0.0.1:2379', 'list'),
-  flag('debug', 'print all flags to standard error', 'false'),
+  {
+    name: 'endpoints',
+    kind: 'list',
+    initial: '127.0.0.1:2379',
+    usage: 'client URLs of the members, separated by commas',
+  },
+  boolFlag('debug', 'print all flags to standard error'),
   {
     name: 'write-out',
     short: 'w',
@@ -31,26 +38,25 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
     initial: 'simple',
     usage: 'output format: simple, fields, json, protobuf or table',
   },
-  flag('hex', 'print byte strings and IDs in hexadecimal', 'false'),
-  text('dial-timeout', 'timeout for client connections', '2s', 'duration'),
-  text('command-timeout', 'timeout for short commands', '5s', 'duration'),
-  text('keepalive-time', 'interval between keepalive pings', '2s', 'duration'),
-  text('keepalive-timeout', 'timeout for the answer to a keepalive ping', '6s', 'duration'),
-  text('max-request-bytes', 'maximum request size (0: 2 MiB)', '0', 'int'),
-  text('max-recv-bytes', 'maximum response size (0: 2 GiB)', '0', 'int'),
-  flag('insecure-transport', 'disable TLS unless certificates are given', 'true'),
-  flag('insecure-discovery', 'accept SRV records of endpoints without TLS', 'true'),
-  flag(
+  boolFlag('hex', 'print byte strings and IDs in hexadecimal'),
+  durationFlag('dial-timeout', 'timeout for client connections', '2s'),
+  durationFlag('command-timeout', 'timeout for short commands', '5s'),
+  durationFlag('keepalive-time', 'interval between keepalive pings', '2s'),
+  durationFlag('keepalive-timeout', 'timeout for the answer to a keepalive ping', '6s'),
+  intFlag('max-request-bytes', 'maximum request size (0: 2 MiB)'),
+  intFlag('max-recv-bytes', 'maximum response size (0: 2 GiB)'),
+  boolFlag('insecure-transport', 'disable TLS unless certificates are given', true),
+  boolFlag('insecure-discovery', 'accept SRV records of endpoints without TLS', true),
+  boolFlag(
     'insecure-skip-tls-verify',
     'skip verification of the server certificate (for tests only)',
-    'false',
   ),
-  text('cert', 'file with the client certificate'),
-  text('key', 'file with the private key of the client certificate'),
-  text('cacert', 'file with the CA certificates that verify servers'),
-  text('auth-jwt-token', 'JWT for authentication, instead of --user and --password'),
-  text('user', 'user for authentication: name[:password] (prompts for a missing password)'),
-  text('password', 'password for authentication; --user must not contain one then'),
+  textFlag('cert', 'file with the client certificate'),
+  textFlag('key', 'file with the private key of the client certificate'),
+  textFlag('cacert', 'file with the CA certificates that verify servers'),
+  textFlag('auth-jwt-token', 'JWT for authentication, instead of --user and --password'),
+  textFlag('user', 'user for authentication: name[:password] (prompts for a missing password)'),
+  textFlag('password', 'password for authentication; --user must not contain one then'),
   {
     name: 'discovery-srv',
     short: 'd',
@@ -58,14 +64,14 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
     initial: '',
     usage: 'domain with the SRV records of the endpoints',
   },
-  text('discovery-srv-name', 'service name suffix in the SRV records'),
+  textFlag('discovery-srv-name', 'service name suffix in the SRV records'),
 ];
 
 /** A client with its output and timeout settings. The caller closes it. */
 export interface Session {
   readonly client: EtcdClient;
   readonly display: Display;
-  /** The timeout for short commands. */
+  /** --command-timeout, for streams and for the last calls of a patient session. */
   readonly timeout: { readonly timeoutMs: number };
 }
 
@@ -73,20 +79,28 @@ export interface Session {
 export interface ClientSettings {
   readonly tls: TlsOptions | undefined;
   readonly credentials: Credentials | undefined;
+  /** The deadline of every call that is no stream, and has none of its own. */
+  readonly requestTimeoutMs: number;
   /** After this long, a command logs that it is waiting for a connection. */
   readonly silentMs: number;
   readonly keepAliveTimeMs: number;
   readonly keepAliveTimeoutMs: number;
-  readonly sendBytesMax: number | undefined;
+  readonly sendBytesMax: number;
   readonly receiveBytesMax: number | undefined;
 }
+
+/** For commands that are meant to outlast an outage, such as `lock` and `watch`. */
+export const PATIENT: Partial<ClientSettings> = { requestTimeoutMs: Number.POSITIVE_INFINITY };
 
 /** Variables that are read elsewhere: by `watch`, and by the program at its start. */
 const OWN_VARIABLES = ['ETCDCTL_API', 'ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'];
 
-/** Sets flags from the environment. Throws SilentExit on a conflict with the command line. */
-export function applyEnvironment(invocation: Invocation): void {
-  const { flags, inherited } = invocation;
+const withEnvironment = new WeakSet<FlagSet>();
+
+/** Sets flags from the environment, once. Throws SilentExit on a conflict with the command line. */
+export function applyEnvironment({ flags, inherited }: Invocation): void {
+  if (withEnvironment.has(flags)) return;
+  withEnvironment.add(flags);
   setFromEnvironment(flags, {
     prefix: 'ETCDCTL',
     names: inherited,
@@ -106,12 +120,15 @@ export function applyEnvironment(invocation: Invocation): void {
 }
 
 /** Creates a client from the flags and environment. */
-export async function openSession(invocation: Invocation): Promise<Session> {
+export async function openSession(
+  invocation: Invocation,
+  overrides: Partial<ClientSettings> = {},
+): Promise<Session> {
   applyEnvironment(invocation);
   const endpoints = await endpointsOf(invocation);
   const settings = await clientSettings(invocation);
   const display = new Display(invocation.flags);
-  const client = await openClient(settings, endpoints);
+  const client = await openClient({ ...settings, ...overrides }, endpoints);
   // etcd: the client asks for its token before anything else, and a failure of that has its own
   // exit code.
   const timeoutMs = invocation.flags.durationMs('dial-timeout');
@@ -125,17 +142,32 @@ export async function openSession(invocation: Invocation): Promise<Session> {
 export async function withSession(
   invocation: Invocation,
   use: (session: Session) => Promise<void>,
+  overrides: Partial<ClientSettings> = {},
 ): Promise<void> {
-  const session = await openSession(invocation);
-  try {
-    await clientCall(Exit.error, () => use(session));
-  } finally {
-    session.client.close();
-  }
+  const session = await openSession(invocation, overrides);
+  await clientCall(Exit.error, () => use(session)).finally(() => session.client.close());
+}
+
+export function withPatientSession(
+  invocation: Invocation,
+  use: (session: Session) => Promise<void>,
+): Promise<void> {
+  return withSession(invocation, use, PATIENT);
 }
 
 export function timeoutOf({ flags }: Invocation): { readonly timeoutMs: number } {
   return { timeoutMs: flags.durationMs('command-timeout') };
+}
+
+/** For work that takes longer than the default of --command-timeout allows. */
+export function givenTimeout(invocation: Invocation): { readonly timeoutMs?: number } {
+  return invocation.flags.changed('command-timeout') ? timeoutOf(invocation) : {};
+}
+
+export function requestBytesMax(invocation: Invocation): number {
+  applyEnvironment(invocation);
+  const given = invocation.flags.int('max-request-bytes');
+  return given > 0 ? given : SEND_BYTES_MAX;
 }
 
 /** The entries of --endpoints. Empty ones are dropped: trailing commas, or unset variables. */
@@ -160,16 +192,17 @@ export async function endpointsOf({ flags }: Invocation): Promise<readonly strin
 }
 
 export async function clientSettings(invocation: Invocation): Promise<ClientSettings> {
+  applyEnvironment(invocation);
   const { flags } = invocation;
-  const sendBytesMax = flags.int('max-request-bytes');
   const receiveBytesMax = flags.int('max-recv-bytes');
   return {
     tls: tlsOf(invocation),
     credentials: await credentialsOf(invocation),
+    requestTimeoutMs: flags.durationMs('command-timeout'),
     silentMs: flags.durationMs('command-timeout') + 1_000,
     keepAliveTimeMs: Math.max(flags.durationMs('keepalive-time'), KEEP_ALIVE_TIME_MIN_MS),
     keepAliveTimeoutMs: flags.durationMs('keepalive-timeout'),
-    sendBytesMax: sendBytesMax > 0 ? sendBytesMax : undefined,
+    sendBytesMax: requestBytesMax(invocation),
     receiveBytesMax: receiveBytesMax > 0 ? receiveBytesMax : undefined,
   };
 }
@@ -186,13 +219,13 @@ export async function openClient(
     return new client.EtcdClient({
       endpoints,
       dialTimeoutMs: Number.POSITIVE_INFINITY,
-      requestTimeoutMs: Number.POSITIVE_INFINITY,
+      requestTimeoutMs: settings.requestTimeoutMs,
       keepAliveTimeMs: settings.keepAliveTimeMs,
       keepAliveTimeoutMs: settings.keepAliveTimeoutMs,
       onDialFailure: tellOfWaiting(settings.silentMs),
       ...(tls === undefined ? {} : { tls }),
       ...(credentials === undefined ? {} : { credentials }),
-      ...(sendBytesMax === undefined ? {} : { sendBytesMax }),
+      sendBytesMax,
       ...(receiveBytesMax === undefined ? {} : { receiveBytesMax }),
     });
   } catch (error) {
@@ -294,17 +327,4 @@ export async function userCredentials(
   const colon = user.indexOf(':');
   if (colon >= 0) return { user: user.slice(0, colon), password: user.slice(colon + 1) };
   return { user, password: await askSecret(question) };
-}
-
-function flag(name: string, usage: string, initial: 'true' | 'false'): FlagSpec {
-  return { name, kind: 'bool', initial, usage };
-}
-
-function text(
-  name: string,
-  usage: string,
-  initial: string = '',
-  kind: FlagSpec['kind'] = 'text',
-): FlagSpec {
-  return { name, kind, initial, usage };
 }

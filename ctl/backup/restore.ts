@@ -91,7 +91,7 @@ export async function restoreBackup(order: RestoreOrder): Promise<string> {
 /** The member ID follows from the peer URL and the cluster's token. */
 function requestOf({ plan, name, bucketUrl, sha256, revisionBump }: RestoreOrder): string {
   const source = `${name} in ${bucketUrl}${sha256 === '' ? '' : `, SHA-256 ${sha256}`}`;
-  // The operator of release 0.7.0 asks for this number, and a restore may span its upgrade.
+  // Volumes of release 0.8.0 have this number for `auto`, and a restore may span an upgrade.
   const bump = revisionBump === 'auto' ? RESTORE_BUMP : revisionBump;
   return `member ${plan.memberId.toString(16)} from ${source}, revision +${bump}`;
 }
@@ -174,7 +174,7 @@ async function fetchFile(
   { path, name, keys, directory, quotaBytes, ...wanted }: Fetched,
 ): Promise<void> {
   const hash = createHash('sha256');
-  const progress = new Progress('fetching backup', 'bytes');
+  using progress = new Progress('fetching backup', 'bytes');
   progress.expect(wanted.sizeBytes);
   const hashed = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunks) {
@@ -183,13 +183,9 @@ async function fetchFile(
       yield chunk;
     }
   };
-  try {
-    const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
-    const unpacked = withinQuota({ name, quotaBytes }, gunzipped(name, plain));
-    await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_FACTOR, unpacked));
-  } finally {
-    progress.end();
-  }
+  const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
+  const unpacked = withinQuota({ name, quotaBytes }, gunzipped(name, plain));
+  await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_FACTOR, unpacked));
   const sha256 = hash.digest('hex');
   if (wanted.sha256 === '' || wanted.sha256 === sha256) return;
   throw new ExitError(Exit.error, `${name} has SHA-256 ${sha256}, not ${wanted.sha256}`);

@@ -9,12 +9,13 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
 import {
-  applyEnvironment,
   type ClientSettings,
   clientSettings,
   endpointsOf,
   openClient,
+  PATIENT,
 } from '../global-flags.ts';
 import { untilInterrupted } from '../interrupt.ts';
 import {
@@ -76,25 +77,10 @@ export const checkCommand: Command = {
 
 function flagsOf(prefix: string): readonly FlagSpec[] {
   return [
-    {
-      name: 'load',
-      kind: 'text',
-      initial: 's',
-      usage: 'load: s(mall), m(edium), l(arge), xl(arge)',
-    },
-    { name: 'prefix', kind: 'text', initial: prefix, usage: 'prefix of the keys written' },
-    {
-      name: 'auto-compact',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'compact the history afterwards',
-    },
-    {
-      name: 'auto-defrag',
-      kind: 'bool',
-      initial: 'false',
-      usage: 'defragment the members afterwards',
-    },
+    textFlag('load', 'load: s(mall), m(edium), l(arge), xl(arge)', 's'),
+    textFlag('prefix', 'prefix of the keys written', prefix),
+    boolFlag('auto-compact', 'compact the history afterwards'),
+    boolFlag('auto-defrag', 'defragment the members afterwards'),
   ];
 }
 
@@ -209,34 +195,31 @@ async function withCheck(
   if (size === undefined) {
     throw new ExitError(Exit.badFeature, `unknown load option ${flags.text('load')}`);
   }
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   const endpoints = await endpointsOf(invocation);
   const prefix = flags.text('prefix');
+  await using opened = new AsyncDisposableStack();
   const clients: EtcdClient[] = [];
-  try {
-    for (let i = 0; i < CLIENTS[size]; i++) clients.push(await openClient(settings, endpoints));
-    const [first] = clients;
-    const [endpoint] = endpoints;
-    if (first === undefined || endpoint === undefined) return;
-    await refuseKeys(first, prefix);
-    const tell = await untilInterrupted(async (signal) => {
-      try {
-        return await check({ size, clients, prefix, signal, settings, endpoint });
-      } finally {
-        await cleanUp(first, prefix, flags.bool('auto-compact'));
-      }
-    });
-    if (flags.bool('auto-defrag')) await defragment(settings, endpoints);
-    tell();
-  } finally {
-    for (const client of clients) client.close();
-  }
+  for (let i = 0; i < CLIENTS[size]; i++)
+    clients.push(opened.use(await openClient({ ...settings, ...PATIENT }, endpoints)));
+  const [first] = clients;
+  const [endpoint] = endpoints;
+  if (first === undefined || endpoint === undefined) return;
+  await refuseKeys(first, prefix, settings.requestTimeoutMs);
+  const tell = await untilInterrupted(async (signal) => {
+    try {
+      return await check({ size, clients, prefix, signal, settings, endpoint });
+    } finally {
+      await cleanUp(first, prefix, flags.bool('auto-compact'));
+    }
+  });
+  if (flags.bool('auto-defrag')) await defragment(settings, endpoints);
+  tell();
 }
 
-async function refuseKeys(client: EtcdClient, prefix: string): Promise<void> {
+async function refuseKeys(client: EtcdClient, prefix: string, timeoutMs: number): Promise<void> {
   const { kvs } = await clientCall(Exit.error, () =>
-    client.kv.get(prefix, { prefix: true, limit: 1 }),
+    client.kv.get(prefix, { prefix: true, limit: 1, timeoutMs }),
   );
   if (kvs.length === 0) return;
   const quoted = JSON.stringify(prefix);

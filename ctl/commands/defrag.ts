@@ -6,7 +6,8 @@ import { Group } from '../../lib/command-line/groups.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
-import { applyEnvironment, clientSettings, timeoutOf } from '../global-flags.ts';
+import { textFlag } from '../flag-specs.ts';
+import { clientSettings, timeoutOf } from '../global-flags.ts';
 import { runEtcdutl } from './moved-to-etcdutl.ts';
 
 export const defragCommand: Command = {
@@ -15,12 +16,7 @@ export const defragCommand: Command = {
   group: Group.cluster,
   sharedFlags: [CLUSTER_FLAG],
   flags: [
-    {
-      name: 'data-dir',
-      kind: 'text',
-      initial: '',
-      usage: 'run `etcdutl defrag` on this directory of a stopped member (deprecated)',
-    },
+    textFlag('data-dir', 'run `etcdutl defrag` on this directory of a stopped member (deprecated)'),
   ],
   run: (invocation) =>
     invocation.flags.text('data-dir') === ''
@@ -29,7 +25,6 @@ export const defragCommand: Command = {
 };
 
 async function run(invocation: Invocation): Promise<void> {
-  applyEnvironment(invocation);
   const settings = await clientSettings(invocation);
   const timeout = timeoutOf(invocation);
   let failures = 0;

@@ -1,12 +1,13 @@
 // Implements `etcdctl lease`. etcd: lease_command.go.
 
-import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
+import { parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
-import { openSession, type Session } from '../global-flags.ts';
+import { boolFlag } from '../flag-specs.ts';
+import { type Session, withPatientSession, withSession } from '../global-flags.ts';
 import { hexLease } from '../print/go-text.ts';
 import {
   leaseGrantPrinter,
@@ -15,6 +16,7 @@ import {
   leaseRevokePrinter,
   leaseTimeToLivePrinter,
 } from '../print/leases.ts';
+import { numberArgument } from './number-argument.ts';
 
 export const leaseCommand: Command = {
   use: 'lease <subcommand>',
@@ -26,23 +28,14 @@ export const leaseCommand: Command = {
     {
       use: 'timetolive <leaseID> [options]',
       short: 'Shows the remaining time to live of a lease',
-      flags: [
-        {
-          name: 'keys',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'show the keys attached to the lease',
-        },
-      ],
+      flags: [boolFlag('keys', 'show the keys attached to the lease')],
       run: timeToLive,
     },
     { use: 'list', short: 'Lists all leases', run: list },
     {
       use: 'keep-alive [options] <leaseID>',
       short: 'Keeps a lease alive until interrupted',
-      flags: [
-        { name: 'once', kind: 'bool', initial: 'false', usage: 'renew the lease once and exit' },
-      ],
+      flags: [boolFlag('once', 'renew the lease once and exit')],
       run: keepAlive,
     },
   ],
@@ -50,11 +43,14 @@ export const leaseCommand: Command = {
 
 async function grant(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('lease grant command needs TTL argument');
-  const ttl = numberOf(invocation.args[0], 10, (why) => `bad TTL (${why})`);
-  await withOpenSession(invocation, async ({ client, display, timeout }) => {
+  const ttl = numberArgument(
+    () => parseInt64(invocation.args[0] ?? '', 10),
+    (why) => `bad TTL (${why})`,
+  );
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(
       Exit.error,
-      () => client.leases.grant(Number(ttl), timeout),
+      () => client.leases.grant(Number(ttl)),
       (text) => `failed to grant lease (${text})`,
     );
     display.show(leaseGrantPrinter, response);
@@ -64,10 +60,10 @@ async function grant(invocation: Invocation): Promise<void> {
 async function revoke(invocation: Invocation): Promise<void> {
   if (invocation.args.length !== 1) throw badArgs('lease revoke command needs 1 argument');
   const id = leaseId(invocation.args[0]);
-  await withOpenSession(invocation, async ({ client, display, timeout }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(
       Exit.error,
-      () => client.leases.revoke(id, timeout),
+      () => client.leases.revoke(id),
       (text) => `failed to revoke lease (${text})`,
     );
     display.show(leaseRevokePrinter, { id, response });
@@ -80,7 +76,7 @@ async function timeToLive(invocation: Invocation): Promise<void> {
   }
   const id = leaseId(invocation.args[0]);
   const keys = invocation.flags.bool('keys');
-  await withOpenSession(invocation, async ({ client, display }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(Exit.badConnection, () =>
       client.leases.timeToLive(id, { keys }),
     );
@@ -89,7 +85,7 @@ async function timeToLive(invocation: Invocation): Promise<void> {
 }
 
 async function list(invocation: Invocation): Promise<void> {
-  await withOpenSession(invocation, async ({ client, display }) => {
+  await withSession(invocation, async ({ client, display }) => {
     const response = await clientCall(Exit.badConnection, () => client.leases.list());
     display.show(leaseListPrinter, response);
   });
@@ -100,10 +96,9 @@ async function keepAlive(invocation: Invocation): Promise<void> {
     throw badArgs('lease keep-alive command needs lease ID as argument');
   }
   const id = leaseId(invocation.args[0]);
-  await withOpenSession(invocation, async (session) => {
-    if (invocation.flags.bool('once')) await keepAliveOnce(session, id);
-    else await keepAliveUntilGone(session, id);
-  });
+  if (invocation.flags.bool('once'))
+    await withSession(invocation, (session) => keepAliveOnce(session, id));
+  else await withPatientSession(invocation, (session) => keepAliveUntilGone(session, id));
 }
 
 async function keepAliveOnce({ client, display }: Session, id: bigint): Promise<void> {
@@ -118,27 +113,9 @@ async function keepAliveUntilGone({ client, display }: Session, id: bigint): Pro
   if (display.format === 'simple') writeOut(`lease ${hexLease(id)} expired or revoked.\n`);
 }
 
-async function withOpenSession(
-  invocation: Invocation,
-  use: (session: Session) => Promise<void>,
-): Promise<void> {
-  const session = await openSession(invocation);
-  try {
-    await use(session);
-  } finally {
-    session.client.close();
-  }
-}
-
 function leaseId(text: string | undefined): bigint {
-  return numberOf(text, 16, (why) => `bad lease ID arg (${why}), expecting ID in Hex`);
-}
-
-function numberOf(text: string | undefined, base: 10 | 16, words: (why: string) => string): bigint {
-  try {
-    return parseInt64(text ?? '', base);
-  } catch (error) {
-    if (!(error instanceof NumberError)) throw error;
-    throw badArgs(words(error.message));
-  }
+  return numberArgument(
+    () => parseInt64(text ?? '', 16),
+    (why) => `bad lease ID arg (${why}), expecting ID in Hex`,
+  );
 }

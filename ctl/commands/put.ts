@@ -1,26 +1,23 @@
 // Implements `etcdctl put`. etcd: put_command.go.
 
 import type { PutOptions } from '../../client/op.ts';
-import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
+import { parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { readInput } from '../../lib/command-line/terminal.ts';
-import { withSession } from '../global-flags.ts';
+import { boolFlag, textFlag } from '../flag-specs.ts';
+import { requestBytesMax, withSession } from '../global-flags.ts';
 import { putPrinter } from '../print/keys.ts';
+import { numberArgument } from './number-argument.ts';
 
 const FLAGS: readonly FlagSpec[] = [
-  {
-    name: 'lease',
-    kind: 'text',
-    initial: '0',
-    usage: 'lease ID (in hexadecimal) to attach to the key',
-  },
-  { name: 'prev-kv', kind: 'bool', initial: 'false', usage: 'return the previous key-value pair' },
-  { name: 'ignore-value', kind: 'bool', initial: 'false', usage: 'keep the current value' },
-  { name: 'ignore-lease', kind: 'bool', initial: 'false', usage: 'keep the current lease' },
+  textFlag('lease', 'lease ID (in hexadecimal) to attach to the key', '0'),
+  boolFlag('prev-kv', 'return the previous key-value pair'),
+  boolFlag('ignore-value', 'keep the current value'),
+  boolFlag('ignore-lease', 'keep the current lease'),
 ];
 
 const NEEDS = 'put command needs 1 argument and input from stdin or 2 arguments';
@@ -49,18 +46,20 @@ export interface PutRequest {
 }
 
 async function run(invocation: Invocation): Promise<void> {
-  const { key, value, options } = await putRequest(invocation);
-  await withSession(invocation, async ({ client, display, timeout }) => {
-    const response = await client.kv.put(key, value, { ...options, ...timeout });
+  const isPiped = invocation.args.length === 1 && !invocation.flags.bool('ignore-value');
+  const piped = isPiped ? await readInput(requestBytesMax(invocation)) : undefined;
+  const { key, value, options } = putRequest(invocation, piped);
+  await withSession(invocation, async ({ client, display }) => {
+    const response = await client.kv.put(key, value, options);
     display.show(putPrinter, response);
   });
 }
 
 /** Parses the arguments of a put, also within a transaction. Throws ExitError. */
-export async function putRequest({
-  flags,
-  args,
-}: Pick<Invocation, 'flags' | 'args'>): Promise<PutRequest> {
+export function putRequest(
+  { flags, args }: Pick<Invocation, 'flags' | 'args'>,
+  piped: Uint8Array = new Uint8Array(),
+): PutRequest {
   const [key, text] = args;
   if (key === undefined) throw badArgs(NEEDS);
   const ignoreValue = flags.bool('ignore-value');
@@ -71,10 +70,10 @@ export async function putRequest({
   if (args.length > 2) {
     throw badArgs(`put command got ${args.length} arguments; write a value with spaces in quotes`);
   }
-  const value = ignoreValue ? new Uint8Array() : await valueBytes(text);
+  if (!ignoreValue && text === undefined && piped.length === 0) throw badArgs(NEEDS);
   return {
     key: rawBytes(key),
-    value,
+    value: text === undefined ? piped : rawBytes(text),
     options: {
       lease: leaseOf(flags.text('lease')),
       prevKv: flags.bool('prev-kv'),
@@ -84,18 +83,9 @@ export async function putRequest({
   };
 }
 
-async function valueBytes(text: string | undefined): Promise<Uint8Array> {
-  if (text !== undefined) return rawBytes(text);
-  const value = await readInput();
-  if (value.length === 0) throw badArgs(NEEDS);
-  return value;
-}
-
 function leaseOf(text: string): bigint {
-  try {
-    return parseInt64(text, 16);
-  } catch (error) {
-    if (!(error instanceof NumberError)) throw error;
-    throw badArgs(`bad lease ID (${error.message}), expecting ID in Hex`);
-  }
+  return numberArgument(
+    () => parseInt64(text, 16),
+    (why) => `bad lease ID (${why}), expecting ID in Hex`,
+  );
 }

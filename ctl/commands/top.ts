@@ -8,7 +8,8 @@ import { rawBytes } from '../../lib/command-line/raw-text.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
 import { CLUSTER_FLAG } from '../endpoints.ts';
-import { applyEnvironment, timeoutOf, withSession } from '../global-flags.ts';
+import { boolFlag, durationFlag, intFlag, textFlag } from '../flag-specs.ts';
+import { applyEnvironment, givenTimeout, timeoutOf, withSession } from '../global-flags.ts';
 import { Display } from '../print/display.ts';
 import type { Printer } from '../print/printer.ts';
 import { type UserRate, userRatesPrinter } from '../print/tenants.ts';
@@ -22,34 +23,27 @@ import {
 import { askMembers, explained } from './top-members.ts';
 
 const GROUP_FLAGS: NonNullable<Command['flags']> = [
-  {
-    name: 'separator',
-    kind: 'text',
-    initial: '/',
-    usage: 'separator of the levels of a key',
-  },
-  {
-    name: 'depth',
-    kind: 'int',
-    initial: '1',
-    usage:
-      'levels below the prefix to group by; if not given, a prefix that holds nearly everything is replaced by its parts',
-  },
+  textFlag('separator', 'separator of the levels of a key', '/'),
+  intFlag(
+    'depth',
+    'levels below the prefix to group by; if not given, a prefix that holds nearly everything is replaced by its parts',
+    1,
+  ),
 ];
 
 export const topCommand: Command = {
   use: 'top <subcommand>',
   short: 'Shows hot keys, the largest prefixes and the busiest clients (etcd-ts only)',
   group: Group.cluster,
-  sharedFlags: [{ name: 'limit', kind: 'int', initial: '20', usage: 'maximum number of rows' }],
+  sharedFlags: [intFlag('limit', 'maximum number of rows', 20)],
   commands: [
     {
       use: 'keys [prefix]',
       short: 'Counts requests on each endpoint and shows the most requested keys',
       flags: [
         CLUSTER_FLAG,
-        { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
-        { name: 'sort-by', kind: 'text', initial: 'requests', usage: 'requests, bytes or time' },
+        durationFlag('duration', 'how long to count', '5s'),
+        textFlag('sort-by', 'requests, bytes or time', 'requests'),
       ],
       takesBytes: true,
       run: keys,
@@ -64,10 +58,7 @@ export const topCommand: Command = {
     {
       use: 'history [prefix]',
       short: 'Shows the prefixes and keys with the most old revisions',
-      flags: [
-        ...GROUP_FLAGS,
-        { name: 'sort-by', kind: 'text', initial: 'bytes', usage: 'bytes or revisions' },
-      ],
+      flags: [...GROUP_FLAGS, textFlag('sort-by', 'bytes or revisions', 'bytes')],
       takesBytes: true,
       run: history,
     },
@@ -76,29 +67,16 @@ export const topCommand: Command = {
       short: 'Counts the load on each endpoint by address, certificate and user',
       flags: [
         CLUSTER_FLAG,
-        { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
-        {
-          name: 'sort-by',
-          kind: 'text',
-          initial: 'bytes',
-          usage: 'bytes, time, requests, watchers, leases or connections',
-        },
-        {
-          name: 'ports',
-          kind: 'bool',
-          initial: 'false',
-          usage: 'show each connection of an address',
-        },
+        durationFlag('duration', 'how long to count', '5s'),
+        textFlag('sort-by', 'bytes, time, requests, watchers, leases or connections', 'bytes'),
+        boolFlag('ports', 'show each connection of an address'),
       ],
       run: clients,
     },
     {
       use: 'users',
       short: 'Counts requests on each endpoint and shows the busiest users',
-      flags: [
-        CLUSTER_FLAG,
-        { name: 'duration', kind: 'duration', initial: '2s', usage: 'how long to count' },
-      ],
+      flags: [CLUSTER_FLAG, durationFlag('duration', 'how long to count', '2s')],
       run: users,
     },
   ],
@@ -175,10 +153,14 @@ function scan<Response>(
   ask: (top: Top) => Promise<Response>,
 ): Promise<void> {
   return withSession(invocation, async ({ client, display }) => {
-    const answer = await ask(client.top).catch(async (error: unknown) => {
+    try {
+      // A scan has no deadline, and would wait for ever for a cluster that cannot be reached.
+      await client.cluster.memberList({ linearizable: false });
+      const answer = await ask(client.top);
+      display.show(printerOf(!invocation.flags.changed('depth')), answer);
+    } catch (error) {
       throw await explained(error, client);
-    });
-    display.show(printerOf(!invocation.flags.changed('depth')), answer);
+    }
   });
 }
 
@@ -189,7 +171,7 @@ function scanOf(invocation: Invocation): PrefixSizesOptions {
     depth: flags.int('depth'),
     limit: flags.int('limit'),
     // Every value is read, which takes longer than the default allows.
-    ...(flags.changed('command-timeout') ? timeoutOf(invocation) : {}),
+    ...givenTimeout(invocation),
   };
 }
 
@@ -209,10 +191,10 @@ async function users(invocation: Invocation): Promise<void> {
   await askMembers(
     invocation,
     async ({ tenants }, endpoint): Promise<UserRate[]> => {
-      const first = await tenants.usage(endpoint, timeoutOf(invocation));
+      const first = await tenants.usage(endpoint);
       const startMs = performance.now();
       await sleep(durationMs);
-      const last = await tenants.usage(endpoint, timeoutOf(invocation));
+      const last = await tenants.usage(endpoint);
       const seconds = (performance.now() - startMs) / 1000;
       const before = new Map(first.users.map((row) => [row.user, row]));
       return last.users.map((row) => ({

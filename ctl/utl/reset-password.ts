@@ -8,6 +8,7 @@ import { shownName } from '../../lib/base/password-request.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { askSecret, readInput } from '../../lib/command-line/terminal.ts';
+import { SECRET_LINE_BYTES_MAX } from '../../lib/process/limits.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { decodeText } from '../../lib/process/text-file.ts';
 import { BCRYPT_COST_DEFAULT } from '../../server/config/limits.ts';
@@ -18,6 +19,7 @@ import {
   passwordRequestPath,
   writePasswordRequest,
 } from '../../server/storage/password-request.ts';
+import { textFlag } from '../flag-specs.ts';
 
 const NAME_ONLY = '--user takes a name without a password, which is read from standard input';
 
@@ -25,13 +27,12 @@ export const resetPasswordCommand: Command = {
   use: 'reset-password --data-dir {data dir}',
   short: "Sets root's password at a member's next start; reads it from a prompt or a pipe",
   flags: [
-    { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of a voting member' },
-    {
-      name: 'user',
-      kind: 'text',
-      initial: 'root',
-      usage: 'user that gets the password and the role root, and is added if it is missing',
-    },
+    textFlag('data-dir', 'data directory of a voting member'),
+    textFlag(
+      'user',
+      'user that gets the password and the role root, and is added if it is missing',
+      'root',
+    ),
   ],
   run: reset,
 };
@@ -73,7 +74,7 @@ async function readPassword(user: string): Promise<string> {
   const { isTTY } = process.stdin;
   const password = isTTY
     ? await askSecret(`New password of ${user}: `)
-    : decodeText(await readInput()).replace(/[\r\n]+$/, '');
+    : decodeText(await readInput(SECRET_LINE_BYTES_MAX)).replace(/[\r\n]+$/, '');
   if (password === '') throw badArgs('empty password');
   if (password.includes('\ufffd') || password.includes('\0'))
     throw badArgs('the password is not UTF-8 text');

@@ -10,7 +10,7 @@ import { CONDITION_TYPES } from './reasons.ts';
 import { RESTORE_STATUS_FIELDS } from './restore-status-schema.ts';
 import { flag, keyedList, list, record, type Schema, text, whole } from './schema.ts';
 import { TAKEOVER_STATUS_SCHEMA } from './takeover-schema.ts';
-import { ROTATION_PHASES, SURFACES } from './tls.ts';
+import { OPT_OUTS, ROTATION_PHASES, SURFACES } from './tls.ts';
 
 /**
  * Fencing: the other members are removed, and all Pods are deleted. Forcing: the survivor starts as
@@ -97,6 +97,11 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { key: 'secret', maxItems: 16 },
   ),
   authEnabled: flag('Whether the operator is enabling authentication, or has enabled it.'),
+  optedOut: list(
+    'What enabled: false has turned off. It is turned on again when that field is removed.',
+    text('A port, or authentication.', { enum: [...OPT_OUTS] }),
+    3,
+  ),
   caRotation: record(
     'CA rotation in progress.',
     {
@@ -106,15 +111,16 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { required: ['phase', 'since'] },
   ),
   clusterID: text('Cluster ID, hexadecimal.', { maxLength: 16 }),
-  endRevokedStreams: flag(
-    'Default of spec.auth.endRevokedStreams: true unless the cluster is older than that field.',
-  ),
   defaultQuota: text(
     'Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown.',
     { maxLength: 32 },
   ),
   defaultQuotaMode: text(
     'Default of spec.options.quotaMode: in-use, unless the cluster or its adopted volumes had another default, or it was taken over.',
+    { maxLength: 16 },
+  ),
+  defaultCompaction: text(
+    'Default of spec.options.autoCompactionRetention for a cluster that was created empty with auto certificates.',
     { maxLength: 16 },
   ),
   clusterToken: text('The --initial-cluster-token of adopted members.', { maxLength: 256 }),

@@ -34,6 +34,7 @@ import { loginOf, observeAuth } from './observe-auth.ts';
 import { observeCompaction } from './observe-compaction.ts';
 import { observeJoinObstacle } from './observe-joining.ts';
 import { answeringSource, observeSource, sourceEndpoints } from './observe-source.ts';
+import type { MemberPort } from './ports.ts';
 import { observeRestored } from './restored.ts';
 import type { RollSlots } from './roll-slots.ts';
 import { seedIdOf } from './seed-id.ts';
@@ -84,15 +85,13 @@ export async function runRound(
   ports.member.keepOnly(key, urls);
   const members = await signals.awaitMembers(
     withDeadlines(ports.clock, signals.stopping, (within) =>
-      observeMembers(ports, objects, within),
+      observeMembers(ports.member, objects, within),
     ),
   );
-  const [first] = own;
-  const seen = {
-    ...members,
-    ...(await signals.awaitMembers(observeRestored(ports, { objects, first }, signals.stopping))),
-  };
-  const observed = { ...seen, ...seedIdOf(objects), outcomes: before };
+  const restored = await signals.awaitMembers(
+    observeRestored(ports, objects, own[0], signals.stopping),
+  );
+  const observed = { ...members, ...restored, ...seedIdOf(objects), outcomes: before };
   // Requests canceled by the shutdown must not count as unresponsive members.
   if (signals.stopping.aborted) return { kind: 'stopped', acts: 0 };
   const result = slots.plan(key, observed, ports.clock.nowMs());
@@ -102,7 +101,7 @@ export async function runRound(
   journal.write(key, uid, outcomes);
   if (signals.stopping.aborted) return { kind: 'stopped', acts };
   try {
-    await writeStatus(ports, { cluster, result, ending: signals.ending });
+    await writeStatus(ports, cluster, result, signals.ending);
   } catch (cause) {
     // Use an event, since no condition can be written.
     const message = `the status was not written: ${messageOf(cause)}`;
@@ -130,11 +129,10 @@ async function reportUnread(
 
 /** Queries all members concurrently, each with its own deadline. */
 async function observeMembers(
-  ports: RoundPorts,
+  member: MemberPort,
   objects: ObservedObjects,
   within: Within,
 ): Promise<Omit<Observed, 'outcomes'>> {
-  const { member } = ports;
   const endpoints = endpointsOf(objects);
   const clusterId = objects.cluster.status?.clusterID;
   const [source, loaded, memberList, ...answers] = await Promise.all([
@@ -145,15 +143,14 @@ async function observeMembers(
     endpoints.length > 0
       ? member.memberList(endpoints, clusterId, within(MEMBER_LIST_DEADLINE_MS)).catch(unknownList)
       : unknownList(new Error('no Pod to ask')),
-    ...endpoints.map((endpoint) =>
-      member
+    ...endpoints.map(async (endpoint) => {
+      const status = await member
         .status(endpoint, within(STATUS_DEADLINE_MS))
-        .catch((cause: unknown) => askFurther(ports, { objects, endpoint, cause }, within)),
-    ),
+        .catch((cause: unknown) => askFurther(member, { objects, endpoint, cause }, within));
+      return [endpoint.name, status] as const;
+    }),
   ]);
-  const statuses = new Map(
-    endpoints.map(({ name }, index) => [name, answers[index] ?? failedStatus('not asked')]),
-  );
+  const statuses = new Map(answers);
   const joined = { ...objects, ...(source && { source }) };
   const all = { clusterId, statuses: new Map([...statuses, ...(source?.statuses ?? [])]) };
   const alarms = await observeAlarms([...endpoints, ...answeringSource(joined)], all, (asked) =>
@@ -199,11 +196,11 @@ interface Silence {
 
 /** A member that runs but does not serve may be replaying its log, or have a bad disk. */
 async function askFurther(
-  { member }: RoundPorts,
+  member: MemberPort,
   { objects, endpoint, cause }: Silence,
   within: Within,
 ): Promise<StatusResult> {
-  const failed = failedStatus(cause);
+  const failed = { kind: 'failed', message: messageOf(cause) } as const;
   const pod = objects.pods.find(({ metadata }) => metadata.name === endpoint.name);
   const { ready = false, phase, container } = pod?.status ?? {};
   if (ready || phase !== 'Running' || container?.waitingReason !== undefined) return failed;
@@ -219,15 +216,10 @@ async function observeLoaded(
 ): Promise<ReadonlyMap<string, LoadedCertificates>> {
   const isAsked = cluster.status?.caRotation !== undefined || isChangingEncryption(cluster);
   if (!isAsked) return new Map();
-  const answers = await Promise.all(
-    endpoints.map((endpoint) => ask(endpoint).catch(() => undefined)),
+  const answers = await Promise.allSettled(
+    endpoints.map(async (endpoint) => [endpoint.name, await ask(endpoint)] as const),
   );
-  return new Map(
-    endpoints.flatMap(({ name }, index) => {
-      const answer = answers[index];
-      return answer === undefined ? [] : [[name, answer] as const];
-    }),
-  );
+  return new Map(answers.filter((each) => each.status === 'fulfilled').map(({ value }) => value));
 }
 
 /**
@@ -281,17 +273,11 @@ function unknownList(cause: unknown): Observed['memberList'] {
   return { kind: 'unknown', message: messageOf(cause) };
 }
 
-function failedStatus(cause: unknown): StatusResult & { readonly kind: 'failed' } {
-  return { kind: 'failed', message: messageOf(cause) };
-}
-
 async function writeStatus(
   { kube, clock }: RoundPorts,
-  {
-    cluster,
-    result,
-    ending,
-  }: { readonly cluster: EtcdCluster; readonly result: Plan; readonly ending: AbortSignal },
+  cluster: EtcdCluster,
+  result: Plan,
+  ending: AbortSignal,
 ): Promise<void> {
   if (!result.isStatusChanged) return;
   const isReleased = result.actions.some((action) => action.kind === 'removeFinalizer');

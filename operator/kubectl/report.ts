@@ -13,8 +13,11 @@ import { isJson, type Json, recordAt, textAt } from '../kube/decode.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import type { Workplace } from './command-context.ts';
-import { REPORT_LINES } from './limits.ts';
+import { textFlag } from './command-context.ts';
 import { logOf, podNames } from './logs.ts';
+
+/** Log lines per member in a report: hours for a healthy member, minutes for a failing one. */
+const REPORT_LINES = 5_000;
 
 const LEFT_OUT = '(left out)';
 /** This annotation repeats the whole object, including its values. */
@@ -36,15 +39,7 @@ export const reportCommand: Command = command(
     use: 'report [cluster]',
     short: 'Writes objects, events and logs of a cluster into a directory',
     long: 'Without Secrets, keys, values and passwords. Review the files before sharing them.',
-    flags: [
-      {
-        name: 'output',
-        short: 'o',
-        kind: 'text',
-        initial: '',
-        usage: 'directory (default: the name of the cluster and "-report")',
-      },
-    ],
+    flags: [textFlag('output', 'directory (default: the name of the cluster and "-report")', 'o')],
     argsMax: 1,
     isReading: true,
   },

@@ -1,14 +1,12 @@
 // The durations and sizes used in member manifests.
 
-/** etcd's default, used if the spec sets none. */
-export const DEFAULT_QUOTA_BYTES = 2_147_483_648;
-
 /**
  * Transferring leadership and syncing the database take seconds. The rest allows for a hung disk.
  */
 export const TERMINATION_GRACE_SECONDS = 30;
 
 const DAY_MS = 86_400_000;
+
 /** cert-manager's default, which bounds the use of a stolen certificate. Renewed at two thirds. */
 export const CERTIFICATE_LIFETIME_MS: number = 90 * DAY_MS;
 /** cert-manager retains only the CertificateRequest that is in use. */

@@ -5,8 +5,10 @@
 import { createHash, randomInt } from 'node:crypto';
 import { must } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
+import { MEMORY_LIMIT_BYTES_MIN } from '../../lib/base/memory-budget.ts';
 import type { Identity, Login } from '../auth/types.ts';
 import {
+  MEMORY_BYTES_PER_TOKEN,
   SIMPLE_TOKEN_LETTERS,
   SIMPLE_TOKENS_MAX,
   TOKEN_HASH_BYTES,
@@ -31,6 +33,9 @@ interface Holder {
   placedMs: number;
 }
 
+/** The user of a token that was ended. Its record spreads like any other, and overrules them. */
+const NOBODY = '';
+
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
 export class SimpleTokens implements Tokens {
@@ -42,6 +47,7 @@ export class SimpleTokens implements Tokens {
   /** Called when a snapshot has skipped logins. */
   onGap: () => void = () => undefined;
   readonly #clock: Clock;
+  readonly #countMax: number;
   /** By hash. */
   readonly #holders: Map<string, Holder> = new Map();
   /** By token, so that only the first call with a token pays for its hash. */
@@ -59,7 +65,9 @@ export class SimpleTokens implements Tokens {
   readonly #local: Set<Holder> = new Set();
   #isEnabled = false;
 
-  constructor(ttlSeconds: number, clock: Clock) {
+  constructor(ttlSeconds: number, clock: Clock, memoryBytes: number = Number.POSITIVE_INFINITY) {
+    const fitting = Math.max(memoryBytes, MEMORY_LIMIT_BYTES_MIN) / MEMORY_BYTES_PER_TOKEN;
+    this.#countMax = Math.min(SIMPLE_TOKENS_MAX, Math.floor(fitting));
     this.#clock = clock;
     this.ttlMs = (ttlSeconds > 0 ? ttlSeconds : TOKEN_TTL_SECONDS_DEFAULT) * 1000;
     this.lagMs = Math.min(USE_LAG_MS_MAX, USE_LAG_TTL_FRACTION * this.ttlMs);
@@ -121,6 +129,12 @@ export class SimpleTokens implements Tokens {
     done(assigned);
   }
 
+  end(token: string): void {
+    const hash = hashOf(token);
+    if (this.#holders.has(hash))
+      this.merge([{ hash, name: NOBODY, idleMs: 0, isLocal: false }], 0, true);
+  }
+
   // ---- what the auth store reports
 
   assign({ name, simpleToken, index }: Login): string {
@@ -132,7 +146,7 @@ export class SimpleTokens implements Tokens {
     this.#local.add(holder);
     if (this.#undated === undefined) this.#noteUnsaved(holder);
     else this.#undated.set(holder, index + 1);
-    if (this.#holders.size > SIMPLE_TOKENS_MAX) this.#evict();
+    if (this.#holders.size > this.#countMax) this.#evict();
     return token;
   }
 
@@ -209,8 +223,10 @@ export class SimpleTokens implements Tokens {
     const madeMs = this.#clock.monotonicMs() - ageMs;
     for (const { hash, name, idleMs, isLocal } of records) {
       const usedMs = madeMs - idleMs;
+      const earlier = this.#holders.get(hash);
+      if (name === NOBODY && earlier && earlier.identity.name !== NOBODY) this.#delete(earlier);
       const known = this.#holders.get(hash);
-      if (known === undefined && this.#holders.size >= SIMPLE_TOKENS_MAX) continue;
+      if (known === undefined && this.#holders.size >= this.#countMax) continue;
       const holder = known ?? this.#add(hash, name, usedMs);
       if (isLocal && known === undefined) this.#local.add(holder);
       const isDated = !isLocal && this.#confirm(holder);
@@ -256,6 +272,7 @@ export class SimpleTokens implements Tokens {
   #find(token: string, nowMs: number): Holder | undefined {
     const holder = this.#shown.get(token) ?? this.#holders.get(hashOf(token));
     if (holder === undefined || this.#undated?.has(holder)) return undefined;
+    if (holder.identity.name === NOBODY) return undefined;
     if (nowMs - holder.usedMs > this.ttlMs && !this.#hasOpenStream(holder.hash)) {
       this.#delete(holder);
       return undefined;

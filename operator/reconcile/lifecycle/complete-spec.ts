@@ -10,23 +10,28 @@ import { encryptionOf, hasStarted, SURFACES, type Surface } from '../../api/tls.
 import { lastValidSpec, withValidSpec } from '../../api/valid-spec.ts';
 import type { ObservedObjects } from '../../model/observed.ts';
 import { continuedVolumes } from './kept-volumes.ts';
+import { withCompaction, withNewDefaults } from './new-cluster.ts';
+import { withOptOuts } from './opt-outs.ts';
 import { runningScheme } from './running-schemes.ts';
 
 type Tls = NonNullable<EtcdClusterSpec['tls']>;
 
 /** Comes before all other observations, which depend on the spec's Secrets and users. */
 export function withCompleteSpec<Seen extends ObservedObjects>(stored: Seen): Seen {
-  const { cluster, invalidSpec } = stored;
-  if (invalidSpec?.fallback === 'none') return stored;
+  if (stored.invalidSpec?.fallback === 'none') return stored;
+  const cluster = withOptOuts(stored.cluster);
   const sections = SURFACES.flatMap((port) => {
-    const section = sectionOf(stored, port);
+    const section = sectionOf({ ...stored, cluster }, port);
     return section === undefined ? [] : [[port, section] as const];
   });
   const isPlain = !sections.some(([port]) => port === 'client');
   const tls: Tls = { ...(isPlain && { default: 'PlainText' }), ...Object.fromEntries(sections) };
-  // A rule may depend on the scheme that a port has kept.
-  const valid = withValidSpec({ ...cluster, spec: { ...cluster.spec, tls } });
-  return { ...stored, ...valid, cluster: withKeptAuth(valid.cluster, stored) };
+  const withTls = { ...stored, cluster: { ...cluster, spec: { ...cluster.spec, tls } } };
+  // A rule may depend on the scheme or the authentication that the cluster has kept.
+  return {
+    ...stored,
+    ...withValidSpec(withCompaction(withKeptAuth(withNewDefaults(withTls), stored))),
+  };
 }
 
 /** A port without a section keeps its scheme, and a section without a source has `auto`. */

@@ -15,8 +15,8 @@ async function pass(time: SteppedTime, spanMs: number, stepMs = 100): Promise<vo
   }
 }
 
-function open(time: SteppedTime, ttlSeconds = 10, revision = 3) {
-  const tokens = new SimpleTokens(ttlSeconds, time);
+function open(time: SteppedTime, ttlSeconds = 10, revision = 3, memoryBytes?: number) {
+  const tokens = new SimpleTokens(ttlSeconds, time, memoryBytes);
   tokens.enable();
   const rules = { isEnabled: true, revision };
   const apply = (simpleToken: string, index = 7) =>
@@ -100,6 +100,19 @@ describe('the journal', () => {
     expect((await start(new SteppedTime(), file, 10, revision, options)).knows(token)).toBe(false);
   });
 
+  it('keeps a token ended, also when its login is applied again', async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const before = await start(time, file);
+    const token = before.login('a');
+    await pass(time, 200);
+    before.tokens.end(token);
+    await pass(time, 200);
+    await before.journal.halt();
+    const after = await start(time, file);
+    after.apply('a');
+    expect(after.knows(token)).toBe(false);
+  });
+
   it('keeps a login that only the log has shown, still for this member alone', async () => {
     const [time, file] = [new SteppedTime(), new File()];
     const before = await start(time, file);
@@ -177,6 +190,24 @@ describe('sharing', () => {
     expect([a.knows(token), b.knows(token)]).toEqual([false, false]);
   });
 
+  it('ends a token on both members, although the other one goes on using it', async () => {
+    const time = new SteppedTime();
+    const [a, b] = pair(time);
+    await pass(time, 500);
+    const [token, other] = [a.login('a'), a.login('b'), b.apply('a'), b.apply('b')];
+    await pass(time, 2500);
+    a.tokens.end(token);
+    for (let i = 0; i < 25; i++) {
+      expect(a.knows(token)).toBe(false);
+      b.tokens.holderOf(token, 3);
+      await pass(time, 100);
+    }
+    expect([b.knows(token), a.knows(other), b.knows(other)]).toEqual([false, true, true]);
+    await pass(time, 15_000);
+    for (const { tokens } of [a, b]) tokens.sweep();
+    expect([a.tokens.count, b.tokens.count]).toEqual([0, 0]);
+  });
+
   it('takes nothing from a member that has not applied a revocation', async () => {
     const time = new SteppedTime();
     const [a, b] = pair(time);
@@ -230,6 +261,16 @@ describe('sharing', () => {
     await pass(time, 2000);
     expect([a.tokens.isCatchingUp, a.knows(token)]).toEqual([false, true]);
   });
+});
+
+it('keeps no more tokens than fit the memory limit, from logins or from a table', () => {
+  const time = new SteppedTime();
+  const [large, small] = [open(time), open(time, 10, 3, 256 * 2 ** 20)];
+  for (let index = 0; index < 40_000; index++) large.login('t', index);
+  small.tokens.merge(large.tokens.records(), 0);
+  const newest = small.login('u', 40_000);
+  expect([large.tokens.count, small.tokens.count]).toEqual([40_000, 32_768]);
+  expect(small.knows(newest)).toBe(true);
 });
 
 describe('an open stream', () => {
