@@ -128,7 +128,7 @@ export async function exportWithLogTail(
   try {
     await importSnapshot(store, database);
     const applied = await applyLogTail(store, tail);
-    await exportSnapshot(store, file, { durable: false, inThread: false });
+    await exportSnapshot(store, file, { durable: false });
     return applied;
   } finally {
     await store.close();

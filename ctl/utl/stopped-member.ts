@@ -203,7 +203,7 @@ async function exportStore(
     const tail = readLogTail(paths.wal, stored);
     if (tail.kind !== 'read') onLostLog(tail.reason, stored);
     await applyLogTail(store, tail);
-    await exportSnapshot(store, file, { durable: false, inThread: false });
+    await exportSnapshot(store, file, { durable: false });
     return tail;
   } finally {
     await close();

@@ -142,7 +142,7 @@ async function writeDatabase(
   }, PROGRESS_LINE_MS);
   try {
     rmSync(part, { force: true });
-    await exportSnapshot(store, part, { inThread: false });
+    await exportSnapshot(store, part);
     // Root may convert for a member that runs as another user.
     const { uid, gid } = statSync(member);
     if (process.getuid?.() === 0) chownSync(part, uid, gid);

@@ -19,8 +19,6 @@ import type { RocksBackend } from '../rocks-backend.ts';
 export interface SnapshotOptions {
   /** False skips the fsync, for a file that is read once and deleted. */
   readonly durable?: boolean;
-  /** The file is always written on the event loop. */
-  readonly inThread?: false;
 }
 
 /**
