@@ -76,7 +76,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
   },
   'server/http': {
     values: [...lib('base proto process'), ...server('node v2')],
-    types: server('apply'),
+    types: server('apply rpc'),
   },
   'server/listen': {
     values: [...lib('base process'), ...server('http2')],
@@ -98,7 +98,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     values: [
       ...lib('base proto process'),
       'client',
-      ...server('discovery config log listen http rpc http2 node host'),
+      ...server('discovery config log listen http rpc http2 node mvcc host'),
     ],
   },
   'server/embed': {
@@ -184,8 +184,8 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@kubernetes/client-node': ['operator/kube', 'test'],
   'pprof-format': ['server/http'],
   croner: ['operator/controller'],
-  '@peculiar/asn1-schema': ['operator/certificates', 'test'],
-  '@peculiar/asn1-x509': ['operator/certificates', 'test'],
+  '@peculiar/asn1-schema': ['operator/certificates', 'server/listen', 'test'],
+  '@peculiar/asn1-x509': ['operator/certificates', 'server/listen', 'test'],
   koffi: ['lib/process', 'test'],
   pino: ['server/log', 'operator/cli'],
   ws: ['server/listen', 'test'],

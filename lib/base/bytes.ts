@@ -1,7 +1,8 @@
 // Compares, joins and prints byte strings. Keys and values are Uint8Array everywhere and are
 // ordered byte by byte, never by their text.
 
-import { WORDS_FROM_BYTES } from './limits.ts';
+/** Shorter byte strings are compared byte by byte, which is faster than creating word views. */
+const WORDS_FROM_BYTES = 1024;
 
 /** The empty byte string; shared, because an empty Uint8Array cannot be changed. */
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
@@ -103,9 +104,34 @@ export function hex16(value: number): string {
   return value.toString(16).padStart(16, '0');
 }
 
+/** The numbers that the groups of `pattern` find in such a name. None unless all are safe. */
+export function hexNumbersIn(name: string, pattern: RegExp): number[] {
+  const [, ...groups] = pattern.exec(name) ?? [];
+  const numbers = groups.map((digits) => Number.parseInt(digits, 16));
+  return numbers.every(Number.isSafeInteger) ? numbers : [];
+}
+
 /** Encodes the value as eight big-endian bytes. */
 export function uint64Bytes(value: bigint): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setBigUint64(0, value);
   return bytes;
+}
+
+/** Four bytes, little endian. */
+export function writeWord(bytes: Uint8Array, at: number, word: number): void {
+  bytes[at] = word;
+  bytes[at + 1] = word >>> 8;
+  bytes[at + 2] = word >>> 16;
+  bytes[at + 3] = word >>> 24;
+}
+
+export function readWord(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at] as number) |
+      ((bytes[at + 1] as number) << 8) |
+      ((bytes[at + 2] as number) << 16) |
+      ((bytes[at + 3] as number) << 24)) >>>
+    0
+  );
 }

@@ -8,6 +8,7 @@ import { open, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { makeDirectories, move, remove } from '../process/durable-files.ts';
+import { hasCode } from '../process/files.ts';
 import {
   type Bucket,
   BucketError,
@@ -20,7 +21,9 @@ import {
 } from './bucket.ts';
 import { checkedBytes } from './checked-bytes.ts';
 import { entriesOf, sortedFiles, statusOf } from './folder-names.ts';
-import { PART_IDLE_MS_MAX } from './limits.ts';
+
+/** A temporary file that has not grown for a day has been abandoned. */
+const PART_IDLE_MS_MAX = 86_400_000;
 
 /** Only its owner and their group may read: backups hold every key. */
 const FILE_MODE = 0o640;
@@ -58,7 +61,7 @@ export class FolderBucket implements Bucket {
       const { size } = await stat(this.#pathOf(name));
       return size === 0 ? undefined : { name, sizeBytes: size };
     } catch (error) {
-      if (codeOf(error) === 'ENOENT') return undefined;
+      if (hasCode(error, 'ENOENT')) return undefined;
       throw error;
     }
   }
@@ -122,7 +125,7 @@ async function reserve(path: string, name: string): Promise<void> {
     const file = await open(path, 'wx', FILE_MODE);
     await file.close();
   } catch (cause) {
-    if (codeOf(cause) !== 'EEXIST') throw cause;
+    if (!hasCode(cause, 'EEXIST')) throw cause;
     throw taken(name, cause);
   }
 }
@@ -135,8 +138,4 @@ async function write(path: string, chunks: AsyncIterable<Uint8Array>): Promise<v
   } finally {
     await file.close();
   }
-}
-
-function codeOf(error: unknown): unknown {
-  return error instanceof Error ? Reflect.get(error, 'code') : undefined;
 }

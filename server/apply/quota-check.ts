@@ -6,9 +6,14 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import type { DeleteRangeRequest, PutRequest, RequestOp } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
-import { CREDITED_KEYS_MAX } from './limits.ts';
 import { type PrefixQuotas, type Quota, upperBound } from './prefix-quotas.ts';
 import type { Choice } from './txn.ts';
+
+/**
+ * Deleted keys that count in favour of a transaction at its quota: 1 ms to visit. All members must
+ * use the same number.
+ */
+const CREDITED_KEYS_MAX = 10_000;
 
 interface Growth {
   sizeBytes: number;
@@ -98,10 +103,9 @@ export class QuotaCheck {
     if (ignoreValue) return;
     for (let quota = this.#quotas.covering(key); quota !== undefined; quota = quota.parent) {
       this.#measure(quota);
-      const growth = growths.get(quota) ?? { sizeBytes: 0, keyCount: 0 };
+      const growth = growths.getOrInsert(quota, { sizeBytes: 0, keyCount: 0 });
       growth.sizeBytes += key.length + value.length - this.#quotas.sizeOf(row);
       if (live === 0) growth.keyCount++;
-      growths.set(quota, growth);
     }
   }
 

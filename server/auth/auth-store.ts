@@ -10,6 +10,7 @@ import {
   utf8Bytes,
   utf8Text,
 } from '../../lib/base/bytes.ts';
+import { countBefore } from '../../lib/base/count-before.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import {
   AuthRecordError,
@@ -22,7 +23,6 @@ import {
   type UserOptions,
 } from './auth-record.ts';
 import { isPermissionRange, type KeyRange, KeyRanges } from './key-ranges.ts';
-import { SHARED_PERMISSIONS_MIN, SHARED_ROLES_MAX } from './limits.ts';
 import { type GivenPassword, hashOf } from './password.ts';
 import { withoutPermission, withPermission } from './permissions.ts';
 import {
@@ -32,6 +32,12 @@ import {
   type StoredPassword,
   type TokenKeeper,
 } from './types.ts';
+
+/** A role with this many permissions is sorted once for all its users. Fewer take microseconds. */
+const SHARED_PERMISSIONS_MIN = 16;
+
+/** The largest roles of a user that are shared. Each costs a check one more binary search. */
+const SHARED_ROLES_MAX = 4;
 
 /** This role grants every permission. It need not exist as a record. */
 export const ROOT = 'root';
@@ -378,14 +384,11 @@ function withoutRole(user: User, role: string): User {
 /** Inserts in byte order, as Go does. JavaScript's string order differs above U+FFFF. */
 function withRole(roles: readonly string[], added: string): string[] {
   const bytes = utf8Bytes(added);
-  let low = 0;
-  let high = roles.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(utf8Bytes(roles[middle] as string), bytes) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return roles.toSpliced(low, 0, added);
+  const place = countBefore(
+    roles.length,
+    (i) => compareBytes(utf8Bytes(roles[i] as string), bytes) < 0,
+  );
+  return roles.toSpliced(place, 0, added);
 }
 
 function revisionOf(bytes: Uint8Array | undefined): number {

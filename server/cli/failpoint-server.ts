@@ -1,13 +1,16 @@
 // Serves gofail's protocol on GOFAIL_HTTP: GET / lists failpoints, GET /name reads one, PUT /name
 // sets it and DELETE /name clears it. It is for tests, and disabled unless the variable is set.
 
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { FAILPOINTS, type Failpoint } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { StartError } from '../host/start-error.ts';
-import { FAILPOINT_TERMS_BYTES_MAX } from './limits.ts';
+
+/** Terms of a failpoint are a line. */
+const FAILPOINT_TERMS_BYTES_MAX = 4096;
 
 /** The failpoint that a single etcd 3.5 member reaches. */
 const RAFT_BEFORE_SAVE_35 = 'raftBeforeSaveWaitWalSync';
@@ -40,10 +43,8 @@ export function openFailpointServer(
       response.end(`${messageOf(error)}\n`);
     });
   });
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(Number(address.slice(portAt + 1)), host, () => resolve(server));
-  });
+  server.listen(Number(address.slice(portAt + 1)), host);
+  return once(server, 'listening').then(() => server);
 }
 
 /** The port has no authentication. */
@@ -177,8 +178,7 @@ function sleeper(point: Failpoint, argument: string): (resume?: () => void) => b
 }
 
 function sleep(point: Failpoint, sleepMs: number, resume: () => void): void {
-  const sleepers = SLEEPERS.get(point) ?? new Set();
-  SLEEPERS.set(point, sleepers);
+  const sleepers = SLEEPERS.getOrInsert(point, new Set());
   const wake = (): void => {
     clearTimeout(timer);
     sleepers.delete(wake);

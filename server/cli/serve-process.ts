@@ -13,8 +13,8 @@ import { connectServiceManager } from '../host/systemd.ts';
 import type { Logging } from '../log/logging.ts';
 import { openStorage } from '../member/boot/open-storage.ts';
 import { checkStart } from '../member/check-start.ts';
+import { DiskStallError } from '../member/components/disk-health.ts';
 import { openDataDirectory } from '../member/disk/data-directory.ts';
-import { DiskStallError } from '../member/parts/disk-health.ts';
 import { realHost } from '../member/parts/member-host.ts';
 import { RunningServer } from '../member/serve.ts';
 import { openSocketEdges } from '../member/socket-edges.ts';
@@ -53,8 +53,9 @@ export async function serve(
   await checkListeners(config);
   for (const problem of await checkCertificates(config)) logger.warn(problem);
   await checkStart(config, logger);
+  const complete = await withSelfSigned(config, logger);
   const manager = connectServiceManager(process.env, ALIGNED_SCHEDULER, logger);
-  const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
+  const running: RunningServer = new RunningServer(complete, logging, {
     ...realHost(),
     restart: restartProcess,
     openStorage,

@@ -2,7 +2,6 @@
 // tools, unless the query has format=pprof. Profiles that V8 lacks return 501 with a reason.
 import { Session } from 'node:inspector/promises';
 import { sleep } from '../../lib/process/real-timers.ts';
-import { HEAP_SAMPLE_BYTES, PROFILE_SECONDS_DEFAULT, PROFILE_SECONDS_MAX } from './limits.ts';
 import {
   errorResponse,
   METHOD_NOT_ALLOWED,
@@ -11,6 +10,20 @@ import {
   textResponse,
 } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
+
+/**
+ * Longest CPU or allocation profile: profiling slows the process, so a forgotten request must end.
+ */
+const PROFILE_SECONDS_MAX = 300;
+
+/** Default profile duration, the same as for Go's CPU profile. */
+const PROFILE_SECONDS_DEFAULT = 30;
+
+/**
+ * Average bytes between two samples of an allocation profile. The inspector's default, cheap enough
+ * to leave on.
+ */
+const HEAP_SAMPLE_BYTES = 32_768;
 
 const INDEX = `/debug/pprof/
 
@@ -80,30 +93,26 @@ function profileResponse(body: string | Uint8Array): HttpResponse {
 }
 
 async function takeCpuProfile(durationMs: number, isPprof: boolean): Promise<string | Uint8Array> {
-  const session = new Session();
-  session.connect();
-  try {
-    await session.post('Profiler.enable');
-    await session.post('Profiler.start');
-    await sleep(durationMs);
-    const { profile } = await session.post('Profiler.stop');
-    if (isPprof) return await (await import('./pprof.ts')).cpuPprof(profile, durationMs);
-    return JSON.stringify(profile);
-  } finally {
-    session.disconnect();
-  }
+  using session = openSession();
+  await session.post('Profiler.enable');
+  await session.post('Profiler.start');
+  await sleep(durationMs);
+  const { profile } = await session.post('Profiler.stop');
+  if (isPprof) return await (await import('./pprof.ts')).cpuPprof(profile, durationMs);
+  return JSON.stringify(profile);
 }
 
 async function takeHeapProfile(durationMs: number, isPprof: boolean): Promise<string | Uint8Array> {
+  using session = openSession();
+  await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_SAMPLE_BYTES });
+  await sleep(durationMs);
+  const { profile } = await session.post('HeapProfiler.stopSampling');
+  if (isPprof) return await (await import('./pprof.ts')).heapPprof(profile, durationMs);
+  return JSON.stringify(profile);
+}
+
+function openSession(): Session & Disposable {
   const session = new Session();
   session.connect();
-  try {
-    await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_SAMPLE_BYTES });
-    await sleep(durationMs);
-    const { profile } = await session.post('HeapProfiler.stopSampling');
-    if (isPprof) return await (await import('./pprof.ts')).heapPprof(profile, durationMs);
-    return JSON.stringify(profile);
-  } finally {
-    session.disconnect();
-  }
+  return Object.assign(session, { [Symbol.dispose]: () => session.disconnect() });
 }

@@ -13,9 +13,15 @@
 // Linear-time work (growing, compacting dead bytes) affects only one shard at a time.
 
 import { assert, must } from '../../lib/base/assert.ts';
-import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { compareBytes, EMPTY_BYTES, readWord } from '../../lib/base/bytes.ts';
 import type { Lease } from './lease.ts';
-import { KEY_SHARDS, KEYS_PER_SHARD_MAX } from './limits.ts';
+import { KEY_SHARDS } from './limits.ts';
+
+/**
+ * Keys per shard: an item number has 22 bits for the place and 8 for the shard, a billion keys in
+ * total.
+ */
+const KEYS_PER_SHARD_MAX = 1 << 22;
 
 const SHARD_BITS = 31 - Math.clz32(KEY_SHARDS);
 const SHARD_MASK = KEY_SHARDS - 1;
@@ -116,13 +122,7 @@ class Shard {
   }
 
   #lengthAt(offset: number): number {
-    const { bytes } = this;
-    return (
-      (bytes[offset] as number) |
-      ((bytes[offset + 1] as number) << 8) |
-      ((bytes[offset + 2] as number) << 16) |
-      ((bytes[offset + 3] as number) << 24)
-    );
+    return readWord(this.bytes, offset);
   }
 
   #equals(place: number, key: Uint8Array): boolean {

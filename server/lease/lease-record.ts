@@ -2,7 +2,7 @@
 // leasepb.Lease {ID 1, TTL 2, RemainingTTL 3}. Decoding is by hand, to refuse unknown fields.
 
 import { messageOf } from '../../lib/base/message-of.ts';
-import { sizeLease, writeLease } from '../../lib/proto/gen/lease.ts';
+import { encodeLease } from '../../lib/proto/gen/lease.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 
 /** A stored lease is corrupt and cannot be decoded. */
@@ -17,18 +17,12 @@ export interface LeaseRecord {
   readonly remainingTtlSeconds: number;
 }
 
-/** The key of a lease in its bucket. */
-export function leaseKey(id: bigint): Uint8Array {
-  const key = new Uint8Array(8);
-  new DataView(key.buffer).setBigInt64(0, id);
-  return key;
-}
-
 export function encodeLeaseRecord(record: LeaseRecord): Uint8Array {
-  const lease = { id: record.id, ttl: record.ttlSeconds, remainingTtl: record.remainingTtlSeconds };
-  const bytes = new Uint8Array(sizeLease(lease));
-  writeLease(lease, bytes, 0);
-  return bytes;
+  return encodeLease({
+    id: record.id,
+    ttl: record.ttlSeconds,
+    remainingTtl: record.remainingTtlSeconds,
+  });
 }
 
 /** Reads a stored lease. Throws LeaseRecordError. */

@@ -7,7 +7,7 @@
 // etcd: server/lease/lessor.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
-import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EMPTY_BYTES, uint64Bytes } from '../../lib/base/bytes.ts';
 import { DueHeap } from '../../lib/base/due-heap.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { compareMinorVersions } from '../../lib/base/version.ts';
@@ -22,21 +22,39 @@ import {
   lifeMs,
   NOT_STARTED,
 } from './lease.ts';
-import { decodeLeaseRecord, encodeLeaseRecord, leaseKey } from './lease-record.ts';
-import {
-  CHECKPOINT_INTERVAL_MS,
-  COUNTED_KEYS_MIN,
-  COUNTED_SETS_MAX,
-  EXPIRED_RETRY_MS,
-  KEY_SHARDS,
-  LEASE_BYTES,
-  LEASE_STEP_COUNT,
-  LEASE_TTL_SECONDS_MAX,
-  LEASES_REVOKED_PER_SECOND,
-  WALK_STEP_KEYS,
-} from './limits.ts';
+import { decodeLeaseRecord, encodeLeaseRecord } from './lease-record.ts';
+import { KEY_SHARDS, LEASE_STEP_COUNT, LEASES_REVOKED_PER_SECOND } from './limits.ts';
 import type { LeaseMetrics } from './metrics.ts';
 import { spreadExpiries } from './spread.ts';
+
+/** Longest time to live in seconds. etcd: server/lease/lessor.go MaxLeaseTTL. */
+const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
+
+/**
+ * An expired lease that still exists after this long is reported again, because its revocation was
+ * lost. etcd: defaultExpiredleaseRetryInterval.
+ */
+const EXPIRED_RETRY_MS = 3000;
+
+/**
+ * The checkpoint interval. Only leases with a longer TTL are checkpointed. etcd:
+ * defaultLeaseCheckpointInterval.
+ */
+export const CHECKPOINT_INTERVAL_MS: number = 5 * 60 * 1000;
+
+/** Keys of a lease that are visited in one step: about half a millisecond. */
+export const WALK_STEP_KEYS = 1000;
+
+/** Checking fewer keys costs less than keeping a count of them. */
+const COUNTED_KEYS_MIN = 16;
+
+/**
+ * Sets of permissions that a lease keeps a count for. Each costs a lookup when a key is attached.
+ */
+const COUNTED_SETS_MAX = 32;
+
+/** Memory for a lease without keys, with its record in the store: measured with 200,000. */
+const LEASE_BYTES = 550;
 
 /** The outcome of a renewal. */
 export type RenewResult =
@@ -170,7 +188,7 @@ export class Lessor {
     this.#expiries.remove(lease);
     if (lease.checkpoint !== undefined) this.#checkpoints.remove(lease.checkpoint);
     // It may remain in #fresh or in a promotion, which both skip revoked leases.
-    this.#backend.delete('lease', leaseKey(id));
+    this.#backend.delete('lease', uint64Bytes(id));
     this.#options.metrics?.revoked.inc();
     return keys;
   }
@@ -475,7 +493,7 @@ export class Lessor {
       ttlSeconds: lease.ttlSeconds,
       remainingTtlSeconds: lease.remainingTtlSeconds,
     });
-    this.#backend.put('lease', leaseKey(lease.id), record);
+    this.#backend.put('lease', uint64Bytes(lease.id), record);
   }
 
   #mustGet(id: bigint): Lease {

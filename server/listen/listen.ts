@@ -1,6 +1,7 @@
 // Opens and closes the listeners of one role (client, peer, metrics): a net or tls server per URL,
 // their connections, the timer for deadlines and keepalive, and graceful shutdown.
 
+import { once } from 'node:events';
 import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import {
@@ -11,8 +12,9 @@ import {
 } from 'node:net';
 import { ClientMemory } from '../../lib/base/client-memory.ts';
 import { noteAccepted } from '../../lib/process/accepted-connections.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../lib/process/real-timers.ts';
-import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
+import { untilSharedTickMs, within } from '../../lib/process/scheduler.ts';
 import { limitUnsentBytes } from '../../lib/process/unsent-limit.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { ConnectionContext } from './connection-context.ts';
@@ -20,17 +22,7 @@ import { ConnectionMetrics } from './connection-metrics.ts';
 import { type SniffOptions, sniffConnection } from './connection-sniffer.ts';
 import { createHttp1Server, prepareFedServer } from './http1.ts';
 import { IdleConnections } from './idle-connections.ts';
-import {
-  CONNECTION_TICK_MS,
-  DESTROY_MS,
-  FIRST_BYTES_TIMEOUT_MS,
-  HTTP_BODIES_BYTES_MAX,
-  HTTP_BODY_BYTES_MAX,
-  KERNEL_UNSENT_BYTES,
-  LISTEN_BACKLOG,
-  SERVER_OPTIONS,
-  TICK_MS,
-} from './limits.ts';
+import { HTTP_BODY_BYTES_MAX, KERNEL_UNSENT_BYTES, SERVER_OPTIONS } from './limits.ts';
 import { ListenError, listenErrorFrom } from './listen-error.ts';
 import { type ListenTarget, parseListenUrl, printListenUrl } from './listen-url.ts';
 import { SocketPump } from './socket-pump.ts';
@@ -45,6 +37,30 @@ import type {
   ServedConnection,
   TlsOptions,
 } from './types.ts';
+
+/**
+ * A new connection must show its first bytes by then; some clients dial long before their first
+ * request. etcd: server/embed/serve.go ReadHeaderTimeout.
+ */
+const FIRST_BYTES_TIMEOUT_MS = 300_000;
+
+/**
+ * The period of the shared timer for deadlines and keepalive while calls wait for it. Otherwise it
+ * is SHARED_TICK_MS, and the timer runs only while connections are open.
+ */
+const TICK_MS = 20;
+
+/** The tick of the HTTP/2 engine, which counts budgets and timeouts in seconds. */
+const CONNECTION_TICK_MS = 1_000;
+
+/** Connections waiting to be accepted; the kernel's somaxconn caps it further. */
+const LISTEN_BACKLOG = 4096;
+
+/** Only an upper bound: a destroyed socket emits 'close' within one turn. */
+const DESTROY_MS = 1_000;
+
+/** Unfinished HTTP bodies of all connections: 16 of the largest. Buffers take up to twice that. */
+const HTTP_BODIES_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
  * Opens all URLs or none; a secure and an insecure one may share an address. Throws ListenError,
@@ -281,15 +297,11 @@ class ListenerGroup implements Listeners {
     else socket.once('end', () => socket.end());
   }
 
-  #emptied(graceMs: number): Promise<void> {
-    if (this.#connections.size === 0 || graceMs <= 0) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, graceMs);
-      this.#onEmpty = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
+  async #emptied(graceMs: number): Promise<void> {
+    if (this.#connections.size === 0 || graceMs <= 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#onEmpty = resolve;
+    await within(graceMs, promise);
   }
 
   #startTimer(): void {
@@ -335,24 +347,13 @@ async function bindTcp(server: Server, place: SocketPlace): Promise<void> {
   try {
     await startListening(server, { ...place, host: '::' });
   } catch (cause) {
-    if (!isWithoutIpv6(cause)) throw cause;
+    if (!hasCode(cause, 'EAFNOSUPPORT', 'EADDRNOTAVAIL')) throw cause;
     await startListening(server, place);
   }
 }
 
-function isWithoutIpv6(cause: unknown): boolean {
-  const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-  return code === 'EAFNOSUPPORT' || code === 'EADDRNOTAVAIL';
-}
-
-function startListening(server: Server, place: SocketPlace): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(place, LISTEN_BACKLOG, () => {
-      server.removeListener('error', reject);
-      resolve();
-    });
-  });
+async function startListening(server: Server, place: SocketPlace): Promise<void> {
+  await once(server.listen(place, LISTEN_BACKLOG), 'listening');
 }
 
 /** Whether the targets share an address and differ in TLS. Port 0 never matches. */
@@ -372,7 +373,7 @@ function removeStaleSocket(path: string): void {
   try {
     unlinkSync(path);
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return;
+    if (hasCode(cause, 'ENOENT')) return;
     throw listenErrorFrom('unix', path, cause);
   }
 }

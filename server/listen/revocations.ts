@@ -2,20 +2,23 @@
 // changes. It is read apart from the certificates, so that a broken renewal delays no revocation.
 // etcd checks only at the handshake.
 
-import { statSync } from 'node:fs';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { chainOf } from '../../lib/process/certificate-checks.ts';
+import { stampOf } from '../../lib/process/file-stamp.ts';
 import { ownerAdvice } from '../../lib/process/files.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { type CertificateId, idOf, isRevoked, parseLists, type RevokedSerials } from './crl.ts';
-import { REVOCATION_CHECK_MS, TLS_FILES_CHECK_MS } from './limits.ts';
+import { TLS_FILES_CHECK_MS } from './limits.ts';
 import { ListenError } from './listen-error.ts';
 import { printAddress } from './listen-url.ts';
+
+/** How long a revoked certificate keeps its open connections. Each check is one `stat`. */
+const REVOCATION_CHECK_MS = 1_000;
 
 type Chain = readonly CertificateId[];
 
@@ -122,9 +125,4 @@ export function readLists(path: string): RevokedSerials {
 
 function idsOf(leaf: DetailedPeerCertificate): Chain {
   return chainOf(leaf).map(idOf);
-}
-
-function stampOf(path: string): string {
-  const { ino, mtimeNs, size } = statSync(path, { bigint: true });
-  return `${ino}:${mtimeNs}:${size}`;
 }

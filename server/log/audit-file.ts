@@ -5,19 +5,30 @@ import { close, fstatSync, open, openSync, write } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Logger, LogRotation } from '../../lib/base/logger.ts';
-import { makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
+import { ignoreMissing, makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
 import { hasCode } from '../../lib/process/files.ts';
-import { clearTimeout, setTimeout, sleep } from '../../lib/process/real-timers.ts';
-import {
-  AUDIT_BUFFER_BYTES,
-  AUDIT_CLOSE_MS,
-  AUDIT_FLUSH_MS,
-  AUDIT_PIECE_BYTES,
-  AUDIT_RETRY_MS,
-  AUDIT_SPARE_PIECES,
-} from './limits.ts';
+import { sleep } from '../../lib/process/real-timers.ts';
+import { within } from '../../lib/process/scheduler.ts';
 import { backupName } from './log-rotation.ts';
 import { tidyBackups } from './rotating-file.ts';
+
+/** Audit lines that may wait for the disk: about 50,000. Requests in flight may double it. */
+const AUDIT_BUFFER_BYTES = 8 * 1024 * 1024;
+
+/** How long audit lines are buffered. A killed member loses them. */
+const AUDIT_FLUSH_MS = 50;
+
+/** Delay between attempts to write to a full disk. */
+const AUDIT_RETRY_MS = 200;
+
+/** How long a stop waits for the audit log. */
+const AUDIT_CLOSE_MS = 2000;
+
+/** Audit lines are collected in buffers of this size: mostly one for each write. */
+const AUDIT_PIECE_BYTES = 1024 * 1024;
+
+/** One is filled while the other is written. */
+const AUDIT_SPARE_PIECES = 2;
 
 const STDOUT = 1;
 const FILE_MODE = 0o600;
@@ -98,12 +109,7 @@ export class AuditFile {
 
   /** Flushes the buffer, within a time limit. */
   async close(): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise((resolve) => {
-      timer = setTimeout(resolve, AUDIT_CLOSE_MS);
-    });
-    await Promise.race([this.#flushing, late]);
-    clearTimeout(timer);
+    await within(AUDIT_CLOSE_MS, Promise.resolve(this.#flushing));
     if (this.#isClosed) return;
     this.#isClosed = true;
     if (this.#bufferedBytes > 0) {
@@ -179,9 +185,7 @@ export class AuditFile {
     const path = this.#path;
     this.#rotatedMs = Math.max(Date.now(), this.#rotatedMs + 1);
     const backup = backupName(basename(path), this.#rotatedMs, this.#rotation.localTime);
-    await move(path, join(dirname(path), backup)).catch((error: unknown) => {
-      if (!hasCode(error, 'ENOENT')) throw error;
-    });
+    await move(path, join(dirname(path), backup)).catch(ignoreMissing);
     const old = this.#fd;
     this.#fd = await promisify(open)(path, 'a', FILE_MODE);
     this.#fileBytes = 0;

@@ -12,14 +12,13 @@ import { createRepairTicket } from '../cluster/transport/repair-ticket.ts';
 import { fetchStoreCopy } from '../cluster/transport/store-copy.ts';
 import type { Listeners, ListenOptions } from '../listen/types.ts';
 import { createAsker } from './boot/bootstrap.ts';
+import { findMemoryBudget } from './components/memory-limit.ts';
 import { finishReplacement } from './disk/finish-replacement.ts';
 import { notePriority } from './duties/leadership-duties.ts';
 import { leaseTtlSecondsMin } from './member.ts';
 import type { RepairPeers } from './parts/disk-ports.ts';
-import { CALLS_GRACE_MS, HASH_QUESTION_MS } from './parts/limits.ts';
 import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from './parts/member-edges.ts';
 import type { MemberParts } from './parts/member-parts.ts';
-import { findMemoryBudget } from './parts/memory-limit.ts';
 import { FounderCheck } from './peers/founder-check.ts';
 import { type KeptTokens, keepTokens } from './peers/kept-tokens.ts';
 import { leaderLinks } from './peers/leader-links.ts';
@@ -34,6 +33,15 @@ import { openTracing } from './services/open-tracing.ts';
 import { createServices, type ServiceExtras, type Services } from './services/services.ts';
 import { warnOfBypasses } from './services/tenancy.ts';
 import { logPeerCertificate } from './sockets/peer-client-tls.ts';
+
+/**
+ * How long a stopping member waits for calls in flight. etcd waits the request timeout; its tests
+ * expect about a second.
+ */
+const CALLS_GRACE_MS = 5000;
+
+/** Hashing a member's whole data takes seconds; etcd allows the request timeout. */
+const HASH_QUESTION_MS = 10_000;
 
 const CALLER = 'member/socket-edges.ts';
 
@@ -184,17 +192,13 @@ class MemberSockets {
   readonly urls: { client: readonly string[]; peer: readonly string[] } = { client: [], peer: [] };
   readonly #context: EdgeContext;
   readonly #served: Served;
-  readonly #servesHttp2: Promise<void>;
+  readonly #servesHttp2: PromiseWithResolvers<void> = Promise.withResolvers();
   #listenOptions: ListenOptions | undefined = undefined;
   #clients: readonly Listeners[] = [];
-  #serveHttp2: () => void = () => undefined;
 
   constructor(context: EdgeContext, served: Served) {
     this.#context = context;
     this.#served = served;
-    this.#servesHttp2 = new Promise((resolve) => {
-      this.#serveHttp2 = resolve;
-    });
   }
 
   flush(): void {
@@ -245,7 +249,7 @@ class MemberSockets {
       start: () => openClientListeners(member.config, services, this.#options()),
       stop: async (open) => {
         services.health.set(false);
-        this.#serveHttp2();
+        this.#servesHttp2.resolve();
         const closed = close(open, CALLS_GRACE_MS);
         services.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
         // Nothing answers a removed member's proposals and reads, so they fail now.
@@ -284,7 +288,7 @@ class MemberSockets {
         close: (listeners) => listeners.close(0),
       });
     }
-    this.#serveHttp2();
+    this.#servesHttp2.resolve();
     services.serve();
     warnOfBypasses(member, logger);
     announce(this.#clients, logger);
@@ -296,7 +300,7 @@ class MemberSockets {
       ...clientOptions(this.#context),
       onAccepted: services.tenancy.connections.accept,
       registry: member.registry,
-      servesHttp2: this.#servesHttp2,
+      servesHttp2: this.#servesHttp2.promise,
     };
     return this.#listenOptions;
   }

@@ -3,7 +3,22 @@
 // bytes of a freed block link to the next free block of its size class.
 
 import { assert } from '../../lib/base/assert.ts';
-import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
+import { readWord, writeWord } from '../../lib/base/bytes.ts';
+
+/**
+ * Bytes of one chunk of the key arena: big enough that chunks are few, small enough to allocate in
+ * no time.
+ */
+export const ARENA_CHUNK_BYTES: number = 1 << 20;
+
+/**
+ * Keys above this many bytes get a chunk of their own, so that the waste at a chunk's end stays
+ * small.
+ */
+export const ARENA_OWN_CHUNK_BYTES: number = ARENA_CHUNK_BYTES >>> 3;
+
+/** Chunks an arena may have; a key reference keeps 14 bits for the chunk. 16 GiB of key bytes. */
+const ARENA_CHUNKS_MAX = 1 << 14;
 
 const UNIT_SHIFT = 3;
 const OFFSET_BITS = 17;
@@ -120,24 +135,6 @@ export class ArenaBlocks {
 
 export function offsetOf(ref: number): number {
   return (ref & OFFSET_MASK) << UNIT_SHIFT;
-}
-
-/** Four bytes, little endian. */
-export function writeWord(chunk: Uint8Array, at: number, word: number): void {
-  chunk[at] = word;
-  chunk[at + 1] = word >>> 8;
-  chunk[at + 2] = word >>> 16;
-  chunk[at + 3] = word >>> 24;
-}
-
-export function readWord(chunk: Uint8Array, at: number): number {
-  return (
-    ((chunk[at] as number) |
-      ((chunk[at + 1] as number) << 8) |
-      ((chunk[at + 2] as number) << 16) |
-      ((chunk[at + 3] as number) << 24)) >>>
-    0
-  );
 }
 
 /**

@@ -1,9 +1,9 @@
-// The interfaces through which rpc and http use the node without depending on its internals.
+// The interfaces through which rpc, http and duties use the node without knowing its internals.
 
 import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
-import type { Proposal, ProposalListener } from './proposals.ts';
+import type { Proposal, ProposalListener } from './propose/proposals.ts';
 import type { ReadListener } from './read/read-index.ts';
 
 /** This member's Raft state, for Status, health checks and metrics. */
@@ -44,3 +44,9 @@ export interface OwnProposer {
     done?: (outcome: ApplyOutcome) => void,
   ): void;
 }
+
+/** What a background duty needs of the node. */
+export interface DutyNode
+  extends OwnProposer,
+    Pick<Proposer, 'readIndex'>,
+    Pick<RaftView, 'leader' | 'isLeader'> {}

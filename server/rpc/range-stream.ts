@@ -13,7 +13,7 @@ import type { LoadedRange, RangeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ReadCaller } from '../node/read/sliced-reads.ts';
-import { type CallAccess, rangeReaderOf, refusalAfterRead } from './access.ts';
+import { type CallAccess, readerOf, refusalAfterRead } from './access.ts';
 import type {
   MessageEncoder,
   SendingCall,
@@ -22,9 +22,14 @@ import type {
 } from './grpc/types.ts';
 import { checkRange } from './kv-checks.ts';
 import { createRangeEncoder, type HeaderEncoder } from './kv-responses.ts';
-import { CHUNK_KEYS_MAX } from './limits.ts';
 import { fieldHead, hasLargeRows, rangePieces } from './response-pieces.ts';
 import { failCall, failWith } from './status.ts';
+
+/**
+ * Keys in one part of a streamed range: more would hold the event loop. A part of tiny keys is then
+ * smaller than it might be.
+ */
+const CHUNK_KEYS_MAX = 5000;
 
 /** etcd: initialStreamChunkLimit. */
 const FIRST_CHUNK_KEYS = 10;
@@ -145,7 +150,7 @@ class RangeStream implements ServerStreamListener {
   begin(): void {
     const { access } = this.#deps;
     if (access.rules.isEnabled) {
-      const caller = rangeReaderOf(access, this.#call, this.#request);
+      const caller = readerOf(access, this.#call, this.#request);
       if (isEtcdError(caller)) {
         failCall(this.#call, caller);
         return;

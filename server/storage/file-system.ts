@@ -7,7 +7,8 @@
 export type DiskDone = (error: Error | undefined) => void;
 
 /** One open file. Every method throws (or hands to `done`) the system's error, with its `code`. */
-export interface DiskFile {
+/** `using` suits files that are only read: it would hide a failed write behind a failed close. */
+export interface DiskFile extends Disposable {
   readonly path: string;
   sizeBytes(): number;
   /** Reads up to `into.length` bytes at `position`; fewer only at the end of the file. */
@@ -60,11 +61,4 @@ export function syncDirectory(fileSystem: FileSystem, path: string): void {
   } finally {
     directory.close();
   }
-}
-
-/** The directory part of a path. */
-export function parentOf(path: string): string {
-  const slash = path.lastIndexOf('/');
-  if (slash < 0) return '.';
-  return slash === 0 ? '/' : path.slice(0, slash);
 }

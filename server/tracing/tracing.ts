@@ -21,11 +21,16 @@ import {
 import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
-import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
+import { within } from '../../lib/process/scheduler.ts';
 import { systemContext } from '../../lib/process/system-cas.ts';
 import type { TracingConfig } from '../config/config.ts';
 import type { AnyCall, FinishObserver } from '../rpc/grpc/types.ts';
-import { FLUSH_MS_MAX } from './limits.ts';
+
+/**
+ * Timeout for flushing traces at shutdown. An unresponsive collector must not delay a rolling
+ * update, and a healthy one takes milliseconds.
+ */
+const FLUSH_MS_MAX = 2_000;
 
 export interface Tracing {
   /** Must be called for every finished call. */
@@ -132,10 +137,5 @@ function createExporter(address: string): SpanExporter {
 }
 
 async function stopWithin(provider: TracerProvider): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const patience = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, FLUSH_MS_MAX);
-  });
-  await Promise.race([provider.shutdown().catch(() => undefined), patience]);
-  clearTimeout(timer);
+  await within(FLUSH_MS_MAX, provider.shutdown()).catch(() => undefined);
 }

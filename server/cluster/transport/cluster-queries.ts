@@ -6,17 +6,26 @@ import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { EtcdError, type EtcdErrorCode } from '../../../lib/base/errors.ts';
 import { parseJson, readObject, readString } from '../../../lib/base/json.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
+import { within } from '../../../lib/process/scheduler.ts';
 import { encodeLeaseInternalRequest } from '../../../lib/proto/gen/lease.ts';
 import { formatId, type Member, maybeParseId, parseMembers } from '../member.ts';
 import type { Lineage } from '../restored-founders.ts';
 import { decodeLeaseTimes } from './lease-times.ts';
-import { ANSWER_BYTES_MAX, CLUSTER_QUESTION_MS, SLOW_ANSWER_MS } from './limits.ts';
+import { CLUSTER_QUESTION_MS } from './limits.ts';
 import { PROMOTE_PREFIX } from './member-routes.ts';
 import type { PeerConnector } from './peer-connector.ts';
 import { headerText } from './peer-headers.ts';
 import { answerText, askPeer, type PeerAnswer } from './peer-request.ts';
 import type { LeaseTimes, PeerHashKv, ServerVersions } from './types.ts';
+
+/**
+ * Maximum response to those requests, such as a member list or a lease's keys. etcd:
+ * lease/leasehttp/http.go maxLeaseHTTPResponseSize.
+ */
+const ANSWER_BYTES_MAX = 100 * 1024 * 1024;
+
+/** A member that has not answered such a query by then is no reason to wait with the others. */
+const SLOW_ANSWER_MS = 2_000;
 
 export interface Asker {
   readonly connector: PeerConnector;
@@ -49,7 +58,7 @@ export async function fetchMembers(
   for (const url of urls) {
     attempts.push(membersAt(asker, url, timeoutMs));
     const first = Promise.any(attempts).catch(() => undefined);
-    found = await (attempts.length < urls.length ? unlessSlow(first) : first);
+    found = await (attempts.length < urls.length ? within(SLOW_ANSWER_MS, first) : first);
     if (found !== undefined) break;
   }
   if (found === undefined) {
@@ -91,15 +100,8 @@ export async function fetchAllVersions(
     versions.set(member.id, answer);
   });
   await Promise.any(answers).catch(() => undefined);
-  await unlessSlow(Promise.allSettled(answers));
+  await within(SLOW_ANSWER_MS, Promise.allSettled(answers));
   return new Map(versions);
-}
-
-function unlessSlow<T>(answer: Promise<T>): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => resolve(undefined), SLOW_ANSWER_MS);
-    answer.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
 }
 
 /** The versions of one member, or undefined when none of its URLs answers. */

@@ -4,15 +4,11 @@
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import { clearTimeout, nextTurn, setTimeout, sleep } from '../../../lib/process/real-timers.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
-import {
-  POST_ANSWER_BYTES_MAX,
-  SNAPSHOT_PAUSE_BYTES,
-  SNAPSHOT_SAVED_BYTES,
-  SNAPSHOTS_IN_FLIGHT_MAX,
-} from './limits.ts';
+import { POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { encodeFrame } from './message-codec.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
@@ -26,6 +22,15 @@ import {
 } from './snapshot-offer.ts';
 import { isOutOfSpace } from './snapshot-room.ts';
 import type { OutgoingSnapshot, SnapshotPort } from './types.ts';
+
+/** Outgoing snapshots in flight across all peers. etcd: etcdserver/raft.go maxInFlightMsgSnap. */
+const SNAPSHOTS_IN_FLIGHT_MAX = 16;
+
+/** A snapshot sender yields to the event loop after this many bytes, a few milliseconds of work. */
+const SNAPSHOT_PAUSE_BYTES = 1024 * 1024;
+
+/** The receiver gets `snapshotSaveMs` for every so many bytes, which may expand tenfold. */
+const SNAPSHOT_SAVED_BYTES = 2 * 1024 * 1024 * 1024;
 
 interface SnapshotForm {
   readonly asFiles: boolean;
@@ -273,17 +278,8 @@ class SnapshotExchange {
       () => this.#request.destroy(new Error('snapshot receiver is not reading')),
       this.#stallMs,
     );
-    const written = new Promise<void>((resolve, reject) => {
-      this.#request.write(chunk, (error) => {
-        if (error instanceof Error) reject(error);
-        else resolve();
-      });
-    });
-    try {
-      await Promise.race([written, this.#answered]);
-    } finally {
-      clearTimeout(timer);
-    }
+    const written = resultOf<unknown>((done) => this.#request.write(chunk, done));
+    await Promise.race([written, this.#answered]).finally(() => clearTimeout(timer));
     return chunk.length;
   }
 }

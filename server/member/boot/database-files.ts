@@ -15,14 +15,15 @@ import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { SnapshotExports } from '../../storage/snapshot-export.ts';
-import { RECEIVED_POLL_MS } from '../parts/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
+
+/** How often to check whether the log has overtaken a received snapshot. */
+const RECEIVED_POLL_MS = 10_000;
 
 export function databaseFiles(
   store: RocksBackend,
   snapshots: SnapDirectory,
   logger: Logger,
-  freeBytes?: () => Promise<number>,
 ): Databases {
   const received = new ReceivedDatabases<IndexBuilder>(
     store,
@@ -43,8 +44,7 @@ export function databaseFiles(
     setTimeout(poll, RECEIVED_POLL_MS).unref();
   };
   return {
-    openExports: (exportLogger) =>
-      new SnapshotExports({ store, directory: snapshots.path, logger: exportLogger, freeBytes }),
+    openExports: (exportLogger) => new SnapshotExports({ store, logger: exportLogger }),
     receive: (body, index, mayRest, onSynced, builder) =>
       received
         .receive(body, index, mayRest, onSynced, builder)

@@ -269,8 +269,8 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   await backend.removeLeftovers();
   await recordFormat(paths.rocks, logger);
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
-  if (options.compression === 'auto') backend.watchCompression(options.wal.onFatal);
-  backend.watchFlushes(options.wal.onFatal);
+  if (options.compression === 'auto') backend.watchCompression();
+  backend.watchFlushes();
   const spareBytes = (): Promise<number> =>
     scratchBytes(paths.snap, options.keepsReserve === true ? backend : undefined);
   const position = readPosition(backend);
@@ -287,7 +287,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
     undoTakeover: isTakenOver && position.index === adoptedIndex ? undo : undefined,
     upgrade: () => upgradeStore(backend, logger),
     files: { paths, backend, snapshots, wal: onDisk.wal },
-    databases: databaseFiles(backend, snapshots, logger, spareBytes),
+    databases: databaseFiles(backend, snapshots, logger),
     spareBytes,
     space: await dataSpace(backend, paths),
     spill: openSpill(backend, paths.snap, options.quotaBytes ?? -1, logger),

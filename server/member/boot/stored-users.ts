@@ -18,7 +18,7 @@ import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { openStoppedStore } from '../../storage/rocks/offline/stopped-store.ts';
 import { isStoreLocked } from '../../storage/rocks/opening/generation-directory.ts';
 import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import { hasDatabase } from './prepare-database.ts';
 import { findLog } from './raft-log.ts';
 import { isUnused } from './root-password.ts';
@@ -80,14 +80,10 @@ async function readStored(paths: DataPaths, config: ServerConfig): Promise<Store
 }
 
 function readDatabase(path: string): Stored {
-  const file = NODE_FILE_SYSTEM.open(path, 'read');
-  try {
-    const reader = new BboltReader(file);
-    const hasKeys = reader.pairs(utf8Bytes('key')).next().done !== true;
-    return storedOf((bucket) => [...reader.pairs(utf8Bytes(bucket))], hasKeys);
-  } finally {
-    file.close();
-  }
+  using file = NODE_FILE_SYSTEM.open(path, 'read');
+  const reader = new BboltReader(file);
+  const hasKeys = reader.pairs(utf8Bytes('key')).next().done !== true;
+  return storedOf((bucket) => [...reader.pairs(utf8Bytes(bucket))], hasKeys);
 }
 
 function storedOf(pairsOf: (bucket: MetaBucket) => readonly Pair[], hasKeys: boolean): Stored {

@@ -3,9 +3,9 @@
 // the leader's data. etcd: server/etcdserver/corrupt.go, monitorKVHash and monitorCompactHash.
 
 import type { Clock } from '../../../lib/base/clock.ts';
-import { isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Counter } from '../../../lib/base/metrics.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
@@ -23,8 +23,10 @@ import { MemberRecovery } from '../../cluster/member-recovery.ts';
 import type { PeerHashKv } from '../../cluster/transport/types.ts';
 import type { FeatureGates, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
-import { RECOVERY_POLL_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/** How often a diverged member checks whether it has received the leader's data. */
+const RECOVERY_POLL_MS = 1000;
 
 type CheckedMember = Parts<'membership' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
 
@@ -165,12 +167,7 @@ export class CorruptionChecks {
     await this.#member.disk.checks?.checkRecords();
     const before = await this.#ownHash(0);
     const peers = await this.#peerHashes(before.revision);
-    await new Promise<void>((resolve, reject) => {
-      node.readIndex({
-        confirmsLeadership: true,
-        onReadable: (error) => (error === undefined ? resolve() : reject(error)),
-      });
-    });
+    await resultOf((onReadable) => node.readIndex({ confirmsLeadership: true, onReadable }));
     const after = await this.#ownHash(0);
     const revisionAfter = store.revision;
     const corrupt = corruptMember(membership.localId, { before, after, revisionAfter }, peers);
@@ -205,12 +202,7 @@ export class CorruptionChecks {
   }
 
   #ownHash(revision: number): Promise<OwnHash> {
-    return new Promise((resolve, reject) => {
-      this.#member.node.background.hashKv(revision, (result) => {
-        if (isEtcdError(result)) reject(result);
-        else resolve(result);
-      });
-    });
+    return resultOf<OwnHash>((done) => this.#member.node.background.hashKv(revision, done));
   }
 
   /** Collects every peer's hash. Peers that fail are listed without one. */

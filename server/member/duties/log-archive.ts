@@ -4,8 +4,8 @@
 import { loadLibrary, readKeys } from '../../../lib/age/keys.ts';
 import { SealThread } from '../../../lib/age/seal-thread.ts';
 import { must } from '../../../lib/base/assert.ts';
-import { isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import { withEncryption } from '../../../lib/bucket/encrypted-bucket.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
 import { freeBytesOf } from '../../../lib/process/disk-space.ts';
@@ -26,9 +26,9 @@ import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { CommittedReader } from '../../storage/wal/read-committed.ts';
+import { findMemoryBudget, memoryBesideFiles } from '../components/memory-limit.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
-import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
 
 type Member = Parts<
   'config' | 'storage' | 'store' | 'membership' | 'v2' | 'node' | 'exports' | 'registry' | 'archive'
@@ -130,12 +130,7 @@ function archivedMember(parts: Member): ArchivedMember {
   return {
     isLeader: () => node.isLeader && node.appliedTerm === node.term,
     confirm: () =>
-      new Promise((resolve, reject) => {
-        node.readIndex({
-          confirmsLeadership: true,
-          onReadable: (error) => (error === undefined ? resolve() : reject(error)),
-        });
-      }),
+      resultOf((onReadable) => node.readIndex({ confirmsLeadership: true, onReadable })),
     origin: () => v2.origin || undefined,
     digests: () => store.compactionHashes(),
     databaseBytes: () => storage.backend.sizeInUseBytes(),
@@ -150,32 +145,17 @@ async function openBase({ config, storage, exports, node, store }: Member): Prom
       // Nothing is staged at this point, so the snapshot has all applied entries.
       at: { index: node.appliedIndex, term: node.appliedTerm },
       timeMs: SYSTEM_CLOCK.wallMs(),
-      digest: digestOf(node.background, store.revision),
+      digest: resultOf<Digest>((done) => node.background.hashKv(store.revision, done)),
     };
     // Avoid an unhandled rejection. The snapshot's consumer, if any, still sees the error.
     view.digest.catch(() => undefined);
   };
-  if (config.archive?.isCompressed === true) {
-    const { snap } = dataPaths(config.dataDir);
-    const freeBytes = (): Promise<number> => storage.spareBytes?.() ?? freeBytesOf(snap);
-    const streamed = await exports.stream('client', onView).opened;
-    const packed = await packBase(streamed, `${snap}/tmp-base.db.gz`, freeBytes);
-    return { ...must(view, 'an export has a view'), ...packed };
-  }
-  const exported = await exports.open('client', onView).opened;
-  return {
-    ...must(view, 'an export has a view'),
-    path: exported.path,
-    sizeBytes: exported.totalBytes,
-    close: () => exported.close(),
-  };
-}
-
-function digestOf(background: Member['node']['background'], revision: number): Promise<Digest> {
-  return new Promise((resolve, reject) => {
-    background.hashKv(revision, (result) => {
-      if (isEtcdError(result)) reject(result);
-      else resolve(result);
-    });
+  const { snap } = dataPaths(config.dataDir);
+  const packed = await packBase(await exports.stream('client', onView).opened, {
+    // A start deletes leftovers whose names begin with "tmp".
+    path: `${snap}/tmp-base.db`,
+    isCompressed: config.archive?.isCompressed === true,
+    freeBytes: () => storage.spareBytes?.() ?? freeBytesOf(snap),
   });
+  return { ...must(view, 'an export has a view'), ...packed };
 }

@@ -5,9 +5,10 @@
 
 import { createHash, randomUUID } from 'node:crypto';
 import { must } from '../../../lib/base/assert.ts';
-import { isEtcdError } from '../../../lib/base/errors.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { resultOf } from '../../../lib/base/result-of.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
+import type { OwnHash } from '../../cluster/corruption.ts';
 import { formatId, type Member, maybeParseId } from '../../cluster/member.ts';
 import { clusterIdOf } from '../../cluster/member-id.ts';
 import { hasPublished, type Kinship, kinshipOf } from '../../cluster/restored-founders.ts';
@@ -24,9 +25,12 @@ import {
   writeRestoreRecord,
 } from '../../storage/disk-records.ts';
 import { isUnstartedRestore } from '../boot/missing-members.ts';
-import { FOUNDING_QUESTION_MS, KEPT_OUT_REPORT_MS } from '../parts/limits.ts';
+import { FOUNDING_QUESTION_MS } from '../components/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { Parts } from '../parts/member-parts.ts';
+
+/** A machine that is kept out of a restored cluster is asked too often to log each answer. */
+const KEPT_OUT_REPORT_MS = 30_000;
 
 type Restored = Parts<'host' | 'config' | 'storage' | 'store' | 'membership' | 'node' | 'raft'>;
 
@@ -219,13 +223,8 @@ async function recordOf(member: Restored): Promise<RestoreRecord | undefined> {
 
 /** Covers the keys, the leases and the users, and is the same for the restores of both tools. */
 async function fingerprintOf({ store, node }: Restored): Promise<string> {
-  const keys = await new Promise<string>((resolve, reject) => {
-    node.background.hashKv(0, (result) => {
-      if (isEtcdError(result)) reject(result);
-      else resolve(`${result.revision} ${result.hash}`);
-    });
-  });
-  const hash = createHash('sha256').update(keys);
+  const keys = await resultOf<OwnHash>((done) => node.background.hashKv(0, done));
+  const hash = createHash('sha256').update(`${keys.revision} ${keys.hash}`);
   for (const bucket of ['lease', 'auth', 'authUsers', 'authRoles'] as const) {
     for (const [key, value] of store.backend.entries(bucket)) hash.update(key).update(value);
   }

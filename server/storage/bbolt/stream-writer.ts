@@ -5,11 +5,14 @@ import { assert, at, must } from '../../../lib/base/assert.ts';
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { Block } from '../blocks/block.ts';
 import { type BucketSource, bucketValue, encodeMetas } from './bbolt-writer.ts';
-import { BRANCH_CHILDREN_MIN, DEPTH_MAX, PAGE_BYTES, STREAM_CHUNK_BYTES } from './limits.ts';
+import { DEPTH_MAX, PAGE_BYTES, STREAM_CHUNK_BYTES } from './limits.ts';
 import { BUCKET_ELEMENT } from './page.ts';
 import { PageBuffer } from './page-buffer.ts';
 import { LeafCounter, META_PAGES, writeStreamMark } from './stream-layout.ts';
 import { TreeBuilder } from './tree-builder.ts';
+
+/** Leaves for each branch page over all levels, at least: a page holds 120 revisions as keys. */
+const BRANCH_CHILDREN_MIN = 100;
 
 /** The LeafCounter's totals for the blocks to be written. */
 export interface StreamPlan {
@@ -56,7 +59,9 @@ export class BboltStreamWriter {
     this.#root = root;
     this.#tree = new TreeBuilder(rest, 0);
     this.#hash = plan.isHashed ? createHash('sha256') : undefined;
-    this.#rootPage = rest.pageCount + Math.ceil(plan.leafCount / BRANCH_CHILDREN_MIN) + DEPTH_MAX;
+    // The last page of each level may be nearly empty, and a tree has no more levels than leaves.
+    const levelsMax = Math.min(DEPTH_MAX, plan.leafCount + 1);
+    this.#rootPage = rest.pageCount + Math.ceil(plan.leafCount / BRANCH_CHILDREN_MIN) + levelsMax;
     this.totalBytes = (this.#rootPage + 1) * PAGE_BYTES;
   }
 

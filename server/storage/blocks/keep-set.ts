@@ -3,7 +3,9 @@
 
 import { assert } from '../../../lib/base/assert.ts';
 import { isBefore } from '../../../lib/base/revision-key.ts';
-import { KEEP_GROUP_MAINS } from './limits.ts';
+
+/** Main revisions in one group of a keep set. With a sub revision of 32 bits they fit a double. */
+const KEEP_GROUP_MAINS = 4096;
 
 const TWO_32 = 0x1_0000_0000;
 
@@ -55,12 +57,11 @@ export class KeepSet {
   }
 
   #groupOf(firstMain: number): Group {
-    let group = this.#groups.get(firstMain);
-    if (group === undefined) {
-      group = { firstMain, marks: new Float64Array(8), length: 0 };
-      this.#groups.set(firstMain, group);
-    }
-    return group;
+    const group = this.#groups.get(firstMain);
+    return (
+      group ??
+      this.#groups.getOrInsert(firstMain, { firstMain, marks: new Float64Array(8), length: 0 })
+    );
   }
 
   #nextGroup(): boolean {

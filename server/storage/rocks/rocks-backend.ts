@@ -33,7 +33,7 @@ import { KeptCheckpoint } from './generations/index-checkpoint.ts';
 import { LiveCheckpoint, type PendingCheckpoint } from './generations/live-checkpoint.ts';
 import { canCompact } from './generations/native-compaction.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
-import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS, UNLIMITED_TRAINING_BYTES } from './limits.ts';
+import { CHECKPOINT_COMMIT_WAIT_MS, COMMIT_POLL_MS } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { GenerationDirectory, type StoreCheck } from './opening/generation-directory.ts';
 import { STAT_KEY } from './own-keys.ts';
@@ -44,6 +44,9 @@ import { RevisionReader } from './records/revision-reader.ts';
 import { StagedRevisions } from './records/staged-revisions.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
 import { Replacer } from './replacer.ts';
+
+/** The extra memory without a limit on samples, when each background job holds its whole table. */
+const UNLIMITED_TRAINING_BYTES = 256 * 1024 * 1024;
 
 export interface RocksBackendOptions {
   /** The directory of generations: `<data-dir>/member/rocks`. */
@@ -311,7 +314,7 @@ export class RocksBackend implements Backend {
    * Makes everything committed before this call survive a loss of power. Throws StoreFatalError.
    */
   async sync(): Promise<void> {
-    await Promise.all([this.#live.sync(), this.#live.echo?.sync(), this.#successor?.sync()]);
+    await Promise.all([this.#live.sync(), this.#successor?.sync()]);
   }
 
   get isCommitAwaited(): boolean {
@@ -386,13 +389,13 @@ export class RocksBackend implements Backend {
   }
 
   /** From now on the store is compressed once that pays. */
-  watchCompression(onFatal: (error: Error) => void): void {
-    this.#compressionWatch = new CompressionWatch(this, this.#logger, onFatal);
+  watchCompression(): void {
+    this.#compressionWatch = new CompressionWatch(this, this.#logger);
   }
 
   /** From now on the flushes adapt to the load and to the free space. */
-  watchFlushes(onFatal: (error: Error) => void): void {
-    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, this.#logger, onFatal);
+  watchFlushes(): void {
+    this.#flushWatch = new FlushWatch(this, this.#generations.flushBytes, this.#logger);
   }
 
   get hasCheckpoint(): boolean {

@@ -5,7 +5,9 @@
 import { open, readdir } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { freeBuffers } from '../rocks/free-buffers.ts';
-import { TABLE_TAIL_BYTES } from './limits.ts';
+
+/** Covers the index, properties and footer of the largest table. */
+const TABLE_TAIL_BYTES = 1024 * 1024;
 
 /** The last bytes of a complete table. RocksDB: kBlockBasedTableMagicNumber. */
 const MAGIC: Buffer = Buffer.from('f7cff485b741e288', 'hex');
@@ -38,15 +40,11 @@ export class TableTails {
 
 /** Undefined for a table that is still being written. */
 async function checksumOf(path: string): Promise<number | undefined> {
-  const handle = await open(path, 'r');
-  try {
-    const { size } = await handle.stat();
-    const tail = Buffer.alloc(Math.min(size, TABLE_TAIL_BYTES));
-    await handle.read(tail, 0, tail.length, size - tail.length);
-    const checksum = tail.subarray(-MAGIC.length).equals(MAGIC) ? crc32(tail) : undefined;
-    freeBuffers([tail]);
-    return checksum;
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, 'r');
+  const { size } = await handle.stat();
+  const tail = Buffer.alloc(Math.min(size, TABLE_TAIL_BYTES));
+  await handle.read(tail, 0, tail.length, size - tail.length);
+  const checksum = tail.subarray(-MAGIC.length).equals(MAGIC) ? crc32(tail) : undefined;
+  freeBuffers([tail]);
+  return checksum;
 }

@@ -6,6 +6,7 @@ import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import { decodeMetadata } from '../../../lib/proto/gen/etcdserver.ts';
 import { decodeEntry, decodeHardState } from '../../../lib/proto/gen/raft.ts';
+import { decodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { FileSystem } from '../file-system.ts';
@@ -13,7 +14,7 @@ import { RecordType } from './record-encoder.ts';
 import { RecordReader } from './record-reader.ts';
 import { checkSequence, listSegments, type SegmentName, segmentsFrom } from './segment-name.ts';
 import { WalError } from './wal-error.ts';
-import { decodeWalSnapshot, type WalMetadata, type WalSnapshot } from './wal-messages.ts';
+import type { WalMetadata, WalSnapshot } from './wal-messages.ts';
 
 /** The snapshot to read from. Every log starts with the record {0, 0}. */
 export interface LogStart {
@@ -72,19 +73,15 @@ export function readLog(
   let end: LogEnd | undefined;
   segments.forEach((segment, position) => {
     const isLast = position === segments.length - 1;
-    const file = fileSystem.open(`${directory}/${segment.name}`, 'read');
-    try {
-      const reader = new RecordReader(file, { crc, isLast, checked: true });
-      const outcome = log.replay(reader, file.path);
-      const isWhole = outcome === 'end' && reader.offset > 0;
-      if (!isWhole && !isLast) {
-        throw new WalError('unexpectedEof', `${file.path}, offset ${reader.offset}`);
-      }
-      crc = reader.crc;
-      end = { segment, offset: reader.offset, crc, torn: outcome === 'torn' };
-    } finally {
-      file.close();
+    using file = fileSystem.open(`${directory}/${segment.name}`, 'read');
+    const reader = new RecordReader(file, { crc, isLast, checked: true });
+    const outcome = log.replay(reader, file.path);
+    const isWhole = outcome === 'end' && reader.offset > 0;
+    if (!isWhole && !isLast) {
+      throw new WalError('unexpectedEof', `${file.path}, offset ${reader.offset}`);
     }
+    crc = reader.crc;
+    end = { segment, offset: reader.offset, crc, torn: outcome === 'torn' };
   });
   if (end === undefined) throw new WalError('fileNotFound', directory);
   return log.finish(end, directory);
@@ -96,14 +93,10 @@ export function isLogEnd(fileSystem: FileSystem, directory: string, end: LogEnd)
   if (end.torn) return false;
   const last = listSegments(fileSystem, directory, SILENT_LOGGER).at(-1);
   if (last?.name !== end.segment.name) return false;
-  const file = fileSystem.open(`${directory}/${last.name}`, 'read');
-  try {
-    const frame = new Uint8Array(FRAME_BYTES);
-    file.read(frame, end.offset);
-    return frame.every((byte) => byte === 0);
-  } finally {
-    file.close();
-  }
+  using file = fileSystem.open(`${directory}/${last.name}`, 'read');
+  const frame = new Uint8Array(FRAME_BYTES);
+  file.read(frame, end.offset);
+  return frame.every((byte) => byte === 0);
 }
 
 /** A record whose frame and CRC are right but whose content does not parse is a damaged log too. */
@@ -187,7 +180,7 @@ class LogReplay {
         this.#takeMetadata(bytes.slice(dataStart, dataEnd), path);
         return;
       case RecordType.snapshot:
-        this.#takeSnapshot(decodeWalSnapshot(bytes.slice(dataStart, dataEnd)));
+        this.#takeSnapshot(decodeSnapshot(bytes.slice(dataStart, dataEnd)));
         return;
       case RecordType.crc:
         return;
@@ -281,7 +274,7 @@ function readMarks(
 ): { readonly snapshots: WalSnapshot[]; readonly commit: number | undefined } {
   const snapshots: WalSnapshot[] = [];
   let commit: number | undefined;
-  const file = fileSystem.open(path, 'read');
+  using file = fileSystem.open(path, 'read');
   try {
     // The last segment may end in a torn write, which only the CRC reveals. Anything after it is
     // ignored.
@@ -290,13 +283,11 @@ function readMarks(
       if (reader.type === RecordType.state) {
         commit = decodeHardState(reader.bytes, reader.dataStart, reader.dataEnd).commit;
       } else if (reader.type === RecordType.snapshot) {
-        snapshots.push(decodeWalSnapshot(reader.bytes.subarray(reader.dataStart, reader.dataEnd)));
+        snapshots.push(decodeSnapshot(reader.bytes.subarray(reader.dataStart, reader.dataEnd)));
       }
     }
   } catch (error) {
     throw asWalError(error, path);
-  } finally {
-    file.close();
   }
   return { snapshots, commit };
 }

@@ -1,7 +1,7 @@
-// Decides whether RocksDB compresses a generation's tables, which it cannot change while that is
-// open. Compression triples the processor time of a flush, also for values that do not compress,
-// and the read of a small value would decompress a whole block. So it begins only once a sample
-// shows that it pays. An empty file in the generation records that.
+// Decides whether RocksDB compresses a generation's tables. Compression triples the processor time
+// of a flush, also for values that do not compress, and the read of a small value would decompress
+// a whole block. So it begins only once a sample shows that it pays. An empty file in the
+// generation records that.
 //
 // It never ends by itself: RocksDB would expand the old tables, on a disk that was sized for them.
 
@@ -13,11 +13,15 @@ import { writeScratchFile } from '../../../../lib/process/durable-files.ts';
 import {
   COMPRESSED_FILE,
   COMPRESSED_STORE_BYTES_MIN,
-  COMPRESSED_VALUE_BYTES_MIN,
-  COMPRESSION_RATIO_MIN,
   SAMPLE_PIECE_BYTES,
   SAMPLE_PIECES,
 } from '../limits.ts';
+
+/** Below this mean size of a record, decompressing its block is a large part of a read. */
+const COMPRESSED_VALUE_BYTES_MIN = 1024;
+
+/** Random data in Base64 or hex reaches 1.3 to 1.8, and Kubernetes objects 3 and more. */
+const COMPRESSION_RATIO_MIN = 2;
 
 export function isMarkedCompressed(directory: string): boolean {
   return existsSync(path.join(directory, COMPRESSED_FILE));

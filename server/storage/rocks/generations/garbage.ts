@@ -3,15 +3,22 @@
 
 import { existsSync } from 'node:fs';
 import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
-import { COPIED_STORE_BYTES_MAX, UNKNOWN_GARBAGE_FRACTION } from '../limits.ts';
 import type { Generation } from './generation.ts';
 import { canCompact } from './native-compaction.ts';
 import { checkRoom, neededBytes, reclaim } from './reclaim.ts';
 
+/** The largest store that a defragmentation copies, which takes a second or two. */
+const COPIED_STORE_BYTES_MAX = 256 * 1024 * 1024;
+
+/**
+ * The least garbage assumed in newly opened files, as a fraction of their size. The size in use
+ * overstates small records, so comparing the two sizes can miss garbage.
+ */
+const UNKNOWN_GARBAGE_FRACTION = 1 / 16;
+
 export interface GarbageHost {
   readonly liveGeneration: Generation;
   readonly hasOldLayout: boolean;
-  readonly replacer: { whenReplaced(): Promise<void> };
   sizeInUseBytes(): number;
   rewrite(): Promise<void>;
 }
@@ -100,13 +107,10 @@ export class Garbage {
     try {
       await this.removeBy(async () => {
         this.#stale = await reclaim(live, inUseBytes);
-        // A clone that is about to go live may have linked the old tables.
-        await this.#store.replacer.whenReplaced();
-        if (live !== this.#store.liveGeneration) throw new Error('the store was replaced');
       });
     } catch (error) {
       if (live === this.#store.liveGeneration) throw error;
-      // The new generation may be a clone that shares the old tables, so start again.
+      // A snapshot has replaced the store, and has closed the old one.
       await this.#remove(prefersCopy);
     }
   }

@@ -9,8 +9,9 @@
 //
 // The drawback is that a log file is retained until both columns have flushed it. The meta column
 // gets only a few bytes per commit, so after a million puts in large commits a restart would still
-// replay every log. The binding cannot flush a column, so two large records force the flush.
+// replay every log. So the meta column is made to flush whenever the revisions do.
 
+import { promisify } from 'node:util';
 import type {
   ColumnChoice,
   Columns,
@@ -25,16 +26,29 @@ import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
-import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
-import { BALLAST_BYTES, BALLAST_COUNT, PRELOADS_MAX, READ_TRIES } from '../limits.ts';
+import { hasCode } from '../../../../lib/process/files.ts';
+import { DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
+import { META_MEMTABLE_BYTES } from '../limits.ts';
 import { BALLAST_KEY } from '../own-keys.ts';
 import { type Borrower, Borrowers } from './borrowers.ts';
 import { Compactor } from './compactor.ts';
 import { GenerationFiles } from './generation-files.ts';
 import { RocksState } from './rocks-state.ts';
 import { RowStream } from './row-stream.ts';
-import { openOptionsOf, stepBytesOn } from './tuning.ts';
-import type { Echo } from './write-mirror.ts';
+import { COMPRESSION_OPTIONS, flushOptionsOf, openOptionsOf, stepBytesOn } from './tuning.ts';
+
+/**
+ * Forces the meta column to flush: RocksDB gives a memtable a quarter of META_MEMTABLE_BYTES and
+ * flushes two.
+ */
+const BALLAST_BYTES = META_MEMTABLE_BYTES / 4 + 4096;
+const BALLAST_COUNT = 2;
+
+/** Preloads at once: they share libuv's threads, four or more, with the syncs of the log. */
+const PRELOADS_MAX = 3;
+
+/** A failed read ends the member, so one that may have been a passing error is repeated. */
+const READ_TRIES = 3;
 
 export type ColumnName = 'revisions' | 'meta';
 
@@ -46,22 +60,20 @@ interface Tuning {
 export class Generation {
   readonly path: string;
   /** Bytes of revisions that RocksDB flushes to one table. */
-  readonly flushBytes: number;
+  flushBytes: number;
   /** The most that one step of a compaction reads, where that can be limited. */
-  readonly stepBytes: number;
+  stepBytes: number;
   /** New tables are compressed; see compression.ts. */
-  readonly isCompressed: boolean;
+  isCompressed: boolean;
   readonly state: RocksState;
   readonly files: GenerationFiles;
   readonly compactor: Compactor;
   readonly borrowers: Borrowers = new Borrowers();
   /** Set while this is the live generation. */
   onDamage: ((damage: string) => void) | undefined = undefined;
-  /** Gets every batch, and is synced with this one. */
-  echo: Echo | undefined = undefined;
   readonly #db: External;
   readonly #columns: Columns;
-  #batch: External;
+  readonly #batch: External;
   /**
    * Only meta needs an option. Revisions use the default column, which is fastest in the binding.
    */
@@ -83,7 +95,7 @@ export class Generation {
     this.isCompressed = tuning.isCompressed;
     this.state = new RocksState(
       (name) => (this.#closing === undefined ? native.db_get_property(db, name) : ''),
-      tuning.flushBytes,
+      tuning.flushBytes < FLUSH_BYTES_MAX,
     );
     this.#db = db;
     this.#columns = columns;
@@ -99,8 +111,7 @@ export class Generation {
       highWaterMarkBytes: STORE_READ_BYTES,
     };
     this.#revisionBytes = 0;
-    const isClosing = (): boolean => this.#closing !== undefined;
-    this.files = new GenerationFiles(directory, tuning.flushBytes, this.state, isClosing);
+    this.files = new GenerationFiles(this, () => this.#closing !== undefined);
     this.compactor = new Compactor(this, db, columns);
     this.#putBytes = 0;
     this.#closing = undefined;
@@ -130,7 +141,7 @@ export class Generation {
     const tuning = { flushBytes: FLUSH_BYTES_MAX, isCompressed: false };
     const opening = Generation.#open(directory, tuning, { errorIfExists: true });
     const opened = await opening.catch((error: unknown) => error);
-    if (!(opened instanceof Generation)) return codeOf(opened) === 'LEVEL_LOCKED';
+    if (!(opened instanceof Generation)) return hasCode(opened, 'LEVEL_LOCKED');
     await opened.close();
     return false;
   }
@@ -144,12 +155,7 @@ export class Generation {
     const isCompressed = isWanted && flushBytes >= FLUSH_BYTES_MAX;
     const options = { ...openOptionsOf(flushBytes, isCompressed), ...mode };
     const db = native.db_init(directory);
-    const columns = await new Promise<Columns>((resolve, reject) => {
-      native.db_open(db, options, (error, opened) => {
-        if (error === null) resolve(opened);
-        else reject(error);
-      });
-    });
+    const columns = await promisify(native.db_open)(db, options);
     const opened = new Generation(directory, db, columns, { flushBytes, isCompressed });
     // Tables that a peer has sent may be rewritten before anything is written here.
     if (isCompressed) void opened.compactor.limitSteps();
@@ -169,13 +175,32 @@ export class Generation {
     const columns = native.db_open(db, openOptionsOf(flushBytes, false), () => undefined);
     const opened = must(columns, 'the database behind a handle is open');
     const attached = new Generation(directory, db, opened, { flushBytes, isCompressed: false });
-    attached.compactor.skipLimit();
+    attached.compactor.leaveToOwner();
     return attached;
   }
 
-  /** Compression would take effect in a successor. */
+  /** False with small flushes, which have their own compression. */
   get mayCompress(): boolean {
     return !this.isCompressed && this.flushBytes >= FLUSH_BYTES_MAX;
+  }
+
+  /** Compresses the tables that are written from now on. False if the addon cannot. */
+  async compress(): Promise<boolean> {
+    // That also limits the memory for training a dictionary.
+    await this.compactor.limitSteps();
+    this.isCompressed = await this.compactor.setOptions(COMPRESSION_OPTIONS);
+    return this.isCompressed;
+  }
+
+  /** Raises the size of a flush, if the addon can. */
+  async enlargeFlushes(flushBytes: number): Promise<boolean> {
+    const stepBytes = stepBytesOn(this.path, flushBytes);
+    // The limit for the old size must not arrive later.
+    await this.compactor.limitSteps();
+    if (!(await this.compactor.setOptions(flushOptionsOf(flushBytes, stepBytes)))) return false;
+    this.flushBytes = flushBytes;
+    this.stepBytes = stepBytes;
+    return true;
   }
 
   /** The handle for `attach`. */
@@ -222,15 +247,8 @@ export class Generation {
   write(): void {
     const putBytes = this.#putBytes;
     this.#putBytes = 0;
-    this.writeBatch(this.#batch, putBytes);
-    if (this.echo?.take(this.#batch, putBytes) === true) this.#batch = native.batch_init();
-    else native.batch_clear(this.#batch);
-  }
-
-  /** Ends the echo, and gives the clone what is staged. */
-  handOver(clone: Generation): void {
-    this.echo = undefined;
-    [clone.#batch, this.#batch] = [this.#batch, clone.#batch];
+    this.#writeBatch(this.#batch, putBytes);
+    native.batch_clear(this.#batch);
   }
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
@@ -335,16 +353,11 @@ export class Generation {
     this.compactor.stop();
     await this.borrowers.closeReaders();
     await Promise.allSettled([...this.borrowers.calls, this.files.close()]);
-    await new Promise<void>((resolve, reject) => {
-      native.db_close(this.#db, (error) => {
-        if (error === null) resolve();
-        else reject(error);
-      });
-    });
+    await promisify(native.db_close)(this.#db);
   }
 
   /** `putBytes`: those of its revisions. The batch stays as it is. */
-  writeBatch(batch: External, putBytes: number): void {
+  #writeBatch(batch: External, putBytes: number): void {
     assert(this.#closing === undefined, 'write to a closed store');
     try {
       native.batch_write(this.#db, batch, undefined);
@@ -369,10 +382,12 @@ export class Generation {
   #flushMeta(): void {
     this.#revisionBytes = 0;
     void this.compactor.limitSteps();
+    if (this.compactor.flushMeta()) return;
+    // Without that call, two large records force the flush.
     const ballast = new Uint8Array(BALLAST_BYTES);
     const batch = native.batch_init();
     native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);
-    for (let i = 0; i < BALLAST_COUNT; i++) this.writeBatch(batch, 0);
+    for (let i = 0; i < BALLAST_COUNT; i++) this.#writeBatch(batch, 0);
   }
 
   #readError(cause: unknown): StoreFatalError {

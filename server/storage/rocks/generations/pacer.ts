@@ -1,8 +1,11 @@
 // Yields to the event loop during a long job, which calls `pause` between steps.
 
 import { nextTurn, sleep } from '../../../../lib/process/real-timers.ts';
-import { FLUSH_POLL_MS, SLICE_MS } from '../limits.ts';
+import { FLUSH_POLL_MS } from '../limits.ts';
 import type { Generation } from './generation.ts';
+
+/** A long job yields to the event loop after running this long. */
+const SLICE_MS = 2;
 
 export class Pacer {
   #startedAt: number;
@@ -14,7 +17,8 @@ export class Pacer {
   /** Yields to the event loop if the slice's time is used up. */
   async pause(): Promise<void> {
     if (performance.now() - this.#startedAt < SLICE_MS) return;
-    await this.turn();
+    await nextTurn();
+    this.#startedAt = performance.now();
   }
 
   /**
@@ -28,11 +32,5 @@ export class Pacer {
       this.#startedAt = performance.now();
     }
     await this.pause();
-  }
-
-  /** Yields unconditionally. */
-  async turn(): Promise<void> {
-    await nextTurn();
-    this.#startedAt = performance.now();
   }
 }

@@ -8,7 +8,9 @@ import { promisify } from 'node:util';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert } from '../../../../lib/base/assert.ts';
 import { loadKoffi } from '../../../../lib/process/c-library.ts';
-import { ELF_NOTES_BYTES } from '../limits.ts';
+
+/** A linker puts the build ID of a library right after its headers. */
+const ELF_NOTES_BYTES = 4096;
 
 /** The maintenance calls on one column. Each runs on libuv's thread pool. */
 export interface ColumnCalls {
@@ -101,8 +103,7 @@ export function prebuiltCalls(handle: bigint, name: 'default' | 'meta'): ColumnC
       return addon.flush(db, Buffer.allocUnsafeSlow(size).fill(0).fill(1, allowsStall), column);
     },
     setOptions: async (text) => {
-      const parsed = PARSED.get(text) ?? parseOptions(addon, text);
-      PARSED.set(text, parsed);
+      const parsed = PARSED.getOrInsertComputed(text, () => parseOptions(addon, text));
       await addon.setOptions(db, column, await parsed);
     },
   };

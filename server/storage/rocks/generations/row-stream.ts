@@ -1,21 +1,26 @@
 // Streams a point-in-time view of a column through a RocksDB iterator. Rows are read on another
 // thread and delivered on the event loop.
 
+import { promisify } from 'node:util';
 import type { External, Rows } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert, at } from '../../../../lib/base/assert.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { StoreFatalError } from '../errors.ts';
-import { VIEW_BYTES, VIEW_ROWS } from '../limits.ts';
+import { VIEW_ROWS } from '../limits.ts';
+
+/** Bytes after which a view's step ends early. */
+const VIEW_BYTES = 512 * 1024;
 
 const NO_ROWS: Rows = { rows: [], finished: true };
+const nextRows = promisify(native.iterator_nextv);
 
 export class RowStream {
-  readonly whenClosed: Promise<void>;
+  readonly #released: PromiseWithResolvers<void> = Promise.withResolvers();
+  readonly whenClosed: Promise<void> = this.#released.promise;
   readonly #iterator: External;
   readonly #onFailure: (error: unknown) => void;
-  #resolveClosed: () => void;
   #reading: Promise<Rows> | undefined;
   #closed: boolean;
 
@@ -27,10 +32,6 @@ export class RowStream {
     { hasValues, onFailure }: { hasValues: boolean; onFailure: (error: unknown) => void },
   ) {
     this.#onFailure = onFailure;
-    this.#resolveClosed = () => undefined;
-    this.whenClosed = new Promise((resolve) => {
-      this.#resolveClosed = resolve;
-    });
     this.#iterator = native.iterator_init(db, {
       gte: from,
       lt: undefined,
@@ -61,12 +62,7 @@ export class RowStream {
     if (this.#closed) throw new StoreFatalError('the store was closed while it was read');
     assert(this.#reading === undefined, 'one read of a stream at a time');
     noteBuffers(VIEW_BYTES);
-    this.#reading = new Promise<Rows>((resolve, reject) => {
-      native.iterator_nextv(this.#iterator, rowsMax, (error, rows) => {
-        if (error === null) resolve(rows);
-        else reject(error);
-      });
-    });
+    this.#reading = nextRows(this.#iterator, rowsMax);
     try {
       return await this.#reading;
     } catch (cause) {
@@ -109,6 +105,6 @@ export class RowStream {
     this.#closed = true;
     await this.#reading?.catch(() => NO_ROWS);
     native.iterator_close(this.#iterator);
-    this.#resolveClosed();
+    this.#released.resolve();
   }
 }

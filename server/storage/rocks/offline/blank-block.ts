@@ -5,8 +5,14 @@
 
 import * as fs from 'node:fs';
 import { basename, join } from 'node:path';
-import { codeOf, damageOf } from '../errors.ts';
-import { SECTOR_BYTES, TABLE_PROPERTIES_BYTES } from '../limits.ts';
+import { hasCode } from '../../../../lib/process/files.ts';
+import { damageOf } from '../errors.ts';
+
+/** A salvage copies a damaged table in pieces of this size, since disks fail by sectors. */
+const SECTOR_BYTES = 4096;
+
+/** A table's properties lie within this many bytes of its end. */
+const TABLE_PROPERTIES_BYTES = 4096;
 
 const MISMATCH = /stored[^=]*= (\d+), computed = (\d+).* in (.*\.sst) offset (\d+) size (\d+)/;
 const UNREADABLE = /While pread .*?: (.*\.sst): Input\/output error/;
@@ -73,7 +79,7 @@ function makeCopy(link: string): boolean {
       try {
         fs.readSync(from, sector, 0, SECTOR_BYTES, at);
       } catch (error) {
-        if (codeOf(error) !== 'EIO') throw error;
+        if (!hasCode(error, 'EIO')) throw error;
         sector.fill(0);
       }
       fs.writeSync(to, sector, 0, Math.min(SECTOR_BYTES, size - at));

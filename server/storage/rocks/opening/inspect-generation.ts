@@ -6,12 +6,17 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { readSyncedLogs } from '../generations/synced-logs.ts';
-import { TAIL_RECORDS } from '../limits.ts';
 import { FormatError } from './field-reader.ts';
 import { LastWrites } from './last-writes.ts';
 import { Manifest } from './manifest.ts';
 import { newReadBuffer, RecordLog } from './record-log.ts';
 import { judgeLogs, type LogSummary, type LogsVerdict } from './validate-logs.ts';
+
+/**
+ * Trailing log records searched for the last commit. Only ballast and the first parts of an
+ * interrupted transaction can follow it.
+ */
+const TAIL_RECORDS = 8;
 
 export type GenerationVerdict =
   | Exclude<LogsVerdict, { kind: 'whole' }>
@@ -117,7 +122,7 @@ function readLog(
   file: string,
   { name, number, buffer }: { name: string; number: number; buffer: Buffer },
 ): LogSummary {
-  const log = new RecordLog(file, BATCH_HEAD_BYTES, buffer);
+  using log = new RecordLog(file, BATCH_HEAD_BYTES, buffer);
   let first: number | undefined;
   let next: number | undefined;
   let goodBytes = 0;
@@ -125,20 +130,16 @@ function readLog(
   const summary = (end: LogSummary['end']): LogSummary => {
     return { name, number, end, goodBytes, tailStart: Math.min(...starts), first, next };
   };
-  try {
-    for (let i = 0, record = log.next(); record !== undefined; i++, record = log.next()) {
-      const isBatch = record.length === BATCH_HEAD_BYTES;
-      const sequence = isBatch ? record.readUInt32LE(4) * 2 ** 32 + record.readUInt32LE(0) : -1;
-      if (!isBatch || (next !== undefined && sequence !== next)) {
-        return summary('damaged');
-      }
-      first ??= sequence;
-      next = sequence + record.readUInt32LE(8);
-      starts[i % TAIL_RECORDS] = goodBytes;
-      goodBytes = log.goodBytes;
+  for (let i = 0, record = log.next(); record !== undefined; i++, record = log.next()) {
+    const isBatch = record.length === BATCH_HEAD_BYTES;
+    const sequence = isBatch ? record.readUInt32LE(4) * 2 ** 32 + record.readUInt32LE(0) : -1;
+    if (!isBatch || (next !== undefined && sequence !== next)) {
+      return summary('damaged');
     }
-    return summary(log.end);
-  } finally {
-    log.close();
+    first ??= sequence;
+    next = sequence + record.readUInt32LE(8);
+    starts[i % TAIL_RECORDS] = goodBytes;
+    goodBytes = log.goodBytes;
   }
+  return summary(log.end);
 }

@@ -5,9 +5,14 @@
 
 import { utf8Text } from '../../../../lib/base/bytes.ts';
 import { mainOf } from '../../../../lib/base/revision-key.ts';
-import { MANIFEST_EDIT_BYTES_MAX } from '../limits.ts';
 import { Fields, FormatError } from './field-reader.ts';
 import { RecordLog } from './record-log.ts';
+
+/**
+ * Longest edit of a manifest that is read. The largest names every table of a column once, in some
+ * 150 bytes each.
+ */
+const MANIFEST_EDIT_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface ManifestColumn {
   readonly name: string;
@@ -89,20 +94,16 @@ export class Manifest {
   /** Reads a manifest up to a torn edit, as RocksDB does. Throws FormatError and I/O errors. */
   static read(file: string, number: number): Manifest {
     const manifest = new Manifest(number);
-    const log = new RecordLog(file, MANIFEST_EDIT_BYTES_MAX);
-    try {
-      for (let edit = log.next(); edit !== undefined; edit = log.next()) {
-        manifest.#apply(decodeEdit(edit));
-      }
-      manifest.goodBytes = log.goodBytes;
-      manifest.hasHole = log.end === 'damaged' && log.hasEmptySector();
-      if (log.end === 'damaged' && !(manifest.hasHole && log.goodBytes > 0)) {
-        throw new FormatError(`damaged at byte ${log.goodBytes}`);
-      }
-      if (log.goodBytes === 0) throw new FormatError('empty');
-    } finally {
-      log.close();
+    using log = new RecordLog(file, MANIFEST_EDIT_BYTES_MAX);
+    for (let edit = log.next(); edit !== undefined; edit = log.next()) {
+      manifest.#apply(decodeEdit(edit));
     }
+    manifest.goodBytes = log.goodBytes;
+    manifest.hasHole = log.end === 'damaged' && log.hasEmptySector();
+    if (log.end === 'damaged' && !(manifest.hasHole && log.goodBytes > 0)) {
+      throw new FormatError(`damaged at byte ${log.goodBytes}`);
+    }
+    if (log.goodBytes === 0) throw new FormatError('empty');
     return manifest;
   }
 

@@ -11,15 +11,17 @@ import { keepToBudget } from '../../../lib/process/memory-tuning.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../config/limits.ts';
 import { memoryVolumeBytes, systemMemoryBytes } from '../../host/memory-limit.ts';
-import { DISK_PER_QUOTA, LOG_DISK_BYTES } from './limits.ts';
+
+/** Worst-case disk use: the store, a copy of it and a snapshot, plus seven WAL segments. */
+const DISK_PER_QUOTA = 3;
+const LOG_DISK_BYTES = 7 * 64_000_000;
 
 const budgets = new WeakMap<ServerConfig, MemoryBudget>();
 
 export function findMemoryBudget(config: ServerConfig): MemoryBudget {
-  const budget =
-    budgets.get(config) ?? memoryBudgetOf(totalBytes(config) - reservedForFiles(config));
-  budgets.set(config, budget);
-  return budget;
+  return budgets.getOrInsertComputed(config, () =>
+    memoryBudgetOf(totalBytes(config) - reservedForFiles(config)),
+  );
 }
 
 /** For the entry point of a tool, which the operator runs under the limit of a member. */
