@@ -5228,8 +5228,9 @@ spec:
                       type: boolean
                       description: >-
                         Enables authentication. Only false disables it again, which keeps users and
-                        roles. Without this field it stays as the data has it, and is on in a new
-                        cluster with auto certificates.
+                        roles. Without this field it is on in a new cluster with auto certificates,
+                        or if status.closedByDefault names it; otherwise it stays as the data has
+                        it.
                     rootSecretRef:
                       type: object
                       description: >-
@@ -8054,11 +8055,11 @@ spec:
                 authEnabled:
                   type: boolean
                   description: Whether the operator is enabling authentication, or has enabled it.
-                optedOut:
+                closedByDefault:
                   type: array
                   description: >-
-                    What enabled: false has turned off. It is turned on again when that field is
-                    removed.
+                    What has been on without a field in the spec. It is turned on again when an
+                    enabled: false is removed.
                   items:
                     type: string
                     description: A port, or authentication.

@@ -10,7 +10,7 @@ import { CONDITION_TYPES } from './reasons.ts';
 import { RESTORE_STATUS_FIELDS } from './restore-status-schema.ts';
 import { flag, keyedList, list, record, type Schema, text, whole } from './schema.ts';
 import { TAKEOVER_STATUS_SCHEMA } from './takeover-schema.ts';
-import { OPT_OUTS, ROTATION_PHASES, SURFACES } from './tls.ts';
+import { CLOSED_PARTS, ROTATION_PHASES, SURFACES } from './tls.ts';
 
 /**
  * Fencing: the other members are removed, and all Pods are deleted. Forcing: the survivor starts as
@@ -97,9 +97,9 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { key: 'secret', maxItems: 16 },
   ),
   authEnabled: flag('Whether the operator is enabling authentication, or has enabled it.'),
-  optedOut: list(
-    'What enabled: false has turned off. It is turned on again when that field is removed.',
-    text('A port, or authentication.', { enum: [...OPT_OUTS] }),
+  closedByDefault: list(
+    'What has been on without a field in the spec. It is turned on again when an enabled: false is removed.',
+    text('A port, or authentication.', { enum: [...CLOSED_PARTS] }),
     3,
   ),
   caRotation: record(

@@ -9,7 +9,7 @@ export const SURFACES = ['client', 'peer'] as const;
 export type Surface = (typeof SURFACES)[number];
 
 /** The parts of a spec that `enabled: false` opens. */
-export const OPT_OUTS = ['client', 'peer', 'auth'] as const;
+export const CLOSED_PARTS = ['client', 'peer', 'auth'] as const;
 
 type TlsSpec = NonNullable<EtcdClusterSpec['tls']>;
 

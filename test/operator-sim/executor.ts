@@ -9,6 +9,7 @@ import type { StringMap } from '../../operator/api/meta.ts';
 import { CLUSTER_FINALIZER } from '../../operator/api/names.ts';
 import { checkSchema } from '../../operator/api/schema.ts';
 import { STATUS_SCHEMA } from '../../operator/api/status-schema.ts';
+import { changeUsernames } from '../../operator/api/usernames.ts';
 import { problemsText } from '../../operator/api/validation.ts';
 import type { Action } from '../../operator/model/action.ts';
 import type { MaintenanceWork } from '../../operator/model/maintenance.ts';
@@ -118,6 +119,12 @@ function writeStatus({ api }: World, plan: Plan, seen: EtcdCluster): void {
 export function perform(world: World, action: Action): string | undefined {
   const { api, etcd, nowMs } = world;
   switch (action.kind) {
+    case 'recordUsernames': {
+      const secret = api.secrets.get(action.name);
+      const usernames = changeUsernames(secret?.usernames ?? [], action);
+      if (secret !== undefined) api.secrets.set(action.name, { ...secret, usernames });
+      return undefined;
+    }
     case 'addFinalizer':
       return setFinalizers(world, [CLUSTER_FINALIZER]);
     case 'removeFinalizer':

@@ -87,7 +87,34 @@ it.each([1, 5, 15, 30, 100])('a rollback closes what an edit has opened %i round
   world.api.editSpec(() => ({ replicas: 3 }));
   settle(world, []);
   expect([openPods(world, 'client'), world.users.isEnabled]).toEqual([[], true]);
-  expect(world.api.cluster.status.optedOut).toBeUndefined();
+});
+
+function edited(world: World, ...specs): World {
+  for (const spec of specs) {
+    world.api.editSpec(() => ({ replicas: 1, ...spec }));
+    settle(world, []);
+  }
+  return world;
+}
+
+it('authentication stays off while root could not log in', () => {
+  const world = edited(settled({ replicas: 1 }), OPEN, { tls: OPEN.tls });
+  expect(world.users.isEnabled).toBe(false);
+  expect(edited(world, {}).users.isEnabled).toBe(true);
+});
+
+it('a rollback brings back authentication that the cluster had kept without a field', () => {
+  const world = settled({ replicas: 1, auth: { enabled: false } });
+  edited(world, { auth: { enabled: true } }, { auth: { enabled: false } }, {});
+  expect(world.users.isEnabled).toBe(false);
+  edited(world, { auth: { enabled: true } }, {}, { auth: { enabled: false } }, {});
+  expect(world.users.isEnabled).toBe(true);
+});
+
+it('a trial of TLS that was undone does not come back', () => {
+  const world = settled({ replicas: 1, ...PLAIN_TEXT });
+  edited(world, { tls: { client: {} } }, { tls: OPEN.tls }, PLAIN_TEXT);
+  expect(openPods(world, 'client')).toHaveLength(1);
 });
 
 it('a cluster that has always been open stays so without its opt-outs', () => {

@@ -172,23 +172,34 @@ it.each([
   expectNewAuthorities(world, before);
 });
 
-it.each(['true', 'false'])(
-  'a backup without users is closed before it starts, if the volumes of its CA had them: %s',
-  (hadUsers) => {
-    const world = appliedBesideVolumes();
-    markClaims(world, { ...RELEASED, annotations: { [ANNOTATION_AUTH_ENABLED]: hadUsers } });
-    // The model has one etcd cluster at a time.
-    world.etcd.acknowledged = 0;
-    world.etcd.list.length = 0;
-    while (world.api.pods.size === 0) rounds(world, 1);
-    const [{ spec }] = world.api.pods.values();
-    expect(String(JSON.stringify(spec.initContainers).includes('ETCD_TS_ADMIN_USER'))).toBe(
-      hadUsers,
-    );
-    settle(world, []);
-    expect(String(world.users.isEnabled)).toBe(hadUsers);
-  },
-);
+it.each([
+  [true, {}],
+  [
+    true,
+    {
+      tls: { client: { ignoreCommonName: true } },
+      auth: { rootSecretRef: AUTH_SPEC.auth.rootSecretRef },
+    },
+  ],
+  [false, {}],
+])('an old backup starts closed if its kept CA has had users: %s, with %j', (hadUsers, spec) => {
+  const world = settled(RESTORED, new RestoringWorld(new Prng(1)));
+  world.api.editSpec((before) => ({ ...before, auth: { enabled: hadUsers } }));
+  settle(world, []);
+  remove(world);
+  // Only an older volume may be left, which knows nothing of the users.
+  markClaims(world, { ...RELEASED, annotations: { [ANNOTATION_AUTH_ENABLED]: undefined } });
+  // The model has one etcd cluster at a time.
+  world.etcd.acknowledged = 0;
+  world.etcd.list.length = 0;
+  world.users.isEnabled = false;
+  world.api.createCluster({ ...RESTORED, ...spec }, world.nowMs);
+  while (world.api.pods.size === 0) rounds(world, 1);
+  const [pod] = world.api.pods.values();
+  expect(JSON.stringify(pod.spec.initContainers).includes('ETCD_TS_ADMIN_USER')).toBe(hadUsers);
+  settle(world, []);
+  expect(world.users.isEnabled).toBe(hadUsers);
+});
 
 it('a restore that is given up for an empty start loses the CAs that it had adopted', () => {
   const world = appliedBesideVolumes();

@@ -4,6 +4,8 @@ the value replicas stays what it was, the cluster keeps the number of members th
 */}}
 {{- $live := lookup "etcd-ts.io/v1alpha1" "EtcdCluster" .Release.Namespace (include "etcd-ts-cluster.name" .) }}
 {{- $last := dig "metadata" "annotations" "etcd-ts.io/chart-replicas" "" $live }}
+{{- /* Only a new cluster gets defaultResources. It then keeps the resources that it has. */}}
+{{- $isDefault := and (not .Values.resources) (or (not $live) (dig "metadata" "annotations" "etcd-ts.io/chart-resources" "" $live)) }}
 apiVersion: etcd-ts.io/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -25,6 +27,9 @@ metadata:
     helm.sh/resource-policy: keep
     {{- end }}
     etcd-ts.io/chart-replicas: {{ quote .Values.replicas }}
+    {{- if $isDefault }}
+    etcd-ts.io/chart-resources: default
+    {{- end }}
 spec:
   {{- if eq (quote $last) (quote .Values.replicas) }}
   replicas: {{ $live.spec.replicas }}
@@ -46,8 +51,7 @@ spec:
   options:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- /* An existing cluster does not get the default. */}}
-  {{- with .Values.resources | default (and (or (not $live) (deepEqual $live.spec.resources .Values.defaultResources)) .Values.defaultResources) }}
+  {{- with .Values.resources | default (and $isDefault (dig "spec" "resources" .Values.defaultResources $live)) }}
   resources:
     {{- toYaml . | nindent 4 }}
   {{- end }}

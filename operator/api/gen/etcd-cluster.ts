@@ -235,7 +235,7 @@ export interface EtcdClusterSpec {
   };
   /** etcd's users and roles. Create users with EtcdUser objects, or with etcdctl. */
   readonly auth?: {
-    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it stays as the data has it, and is on in a new cluster with auto certificates. */
+    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it is on in a new cluster with auto certificates, or if status.closedByDefault names it; otherwise it stays as the data has it. */
     readonly enabled?: boolean;
     /** A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name. */
     readonly rootSecretRef?: {
@@ -605,8 +605,8 @@ export interface EtcdClusterStatus {
   }[];
   /** Whether the operator is enabling authentication, or has enabled it. */
   readonly authEnabled?: boolean;
-  /** What enabled: false has turned off. It is turned on again when that field is removed. */
-  readonly optedOut?: readonly ('client' | 'peer' | 'auth')[];
+  /** What has been on without a field in the spec. It is turned on again when an enabled: false is removed. */
+  readonly closedByDefault?: readonly ('client' | 'peer' | 'auth')[];
   /** CA rotation in progress. */
   readonly caRotation?: {
     /** Step. */

@@ -9,9 +9,9 @@ import { isTakingOver } from '../../api/takeover.ts';
 import { encryptionOf, hasStarted, SURFACES, type Surface } from '../../api/tls.ts';
 import { lastValidSpec, withValidSpec } from '../../api/valid-spec.ts';
 import type { ObservedObjects } from '../../model/observed.ts';
+import { withClosedDefaults } from './closed-defaults.ts';
 import { continuedVolumes } from './kept-volumes.ts';
 import { withCompaction, withNewDefaults } from './new-cluster.ts';
-import { withOptOuts } from './opt-outs.ts';
 import { runningScheme } from './running-schemes.ts';
 
 type Tls = NonNullable<EtcdClusterSpec['tls']>;
@@ -19,7 +19,7 @@ type Tls = NonNullable<EtcdClusterSpec['tls']>;
 /** Comes before all other observations, which depend on the spec's Secrets and users. */
 export function withCompleteSpec<Seen extends ObservedObjects>(stored: Seen): Seen {
   if (stored.invalidSpec?.fallback === 'none') return stored;
-  const cluster = withOptOuts(stored.cluster);
+  const cluster = withClosedDefaults(stored.cluster);
   const sections = SURFACES.flatMap((port) => {
     const section = sectionOf({ ...stored, cluster }, port);
     return section === undefined ? [] : [[port, section] as const];

@@ -61,7 +61,7 @@ export function buildStatus(
     ...defaultQuotaIn(view),
     ...(context.defaultQuotaMode && { defaultQuotaMode: context.defaultQuotaMode }),
     ...(before.defaultCompaction && { defaultCompaction: before.defaultCompaction }),
-    ...(before.optedOut && { optedOut: before.optedOut }),
+    ...(before.closedByDefault && { closedByDefault: before.closedByDefault }),
     ...archiveIn(view),
     ...restoreProgressIn(view),
     ...lastValidIn(view),

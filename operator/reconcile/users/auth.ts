@@ -22,6 +22,7 @@ import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { clusterLabels, LABEL_ROLE } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { isTakingOver } from '../../api/takeover.ts';
+import { tlsSecretNames } from '../../api/tls.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type { AuthCall, ObservedAuth, ObservedLogin } from '../../model/auth.ts';
 import { ownerOf } from '../../specs/context.ts';
@@ -45,7 +46,16 @@ export function reconcileAuth(view: ClusterView): readonly Action[] {
   if (secrets.length > 0) return secrets;
   if (auth?.kind !== 'known' || auth.problem !== undefined) return [];
   const calls = wantsAuth(cluster) ? callsToKeep(view, auth) : callsToEnd(view, auth);
-  return inChain('auth', calls.map(actionOf));
+  return inChain('auth', [...markAuthority(view), ...calls.map(actionOf)]);
+}
+
+/** Begins the record of usernames, from which a restore knows that the CA may have had users. */
+function markAuthority({ context, observed }: ClusterView): readonly Action[] {
+  const name = tlsSecretNames(context.name).clientCa;
+  const seen = observed.secrets.get(name);
+  if (seen?.kind !== 'present' || !seen.isOwn || seen.usernames !== undefined) return [];
+  const event = normal('SecretUpdated', `${name}: recorded the user ${ROOT}`);
+  return [{ kind: 'recordUsernames', name, entries: [ROOT], event }];
 }
 
 /** The Secret of the operator's own user, if it has one and the operator chose its password. */
