@@ -84,17 +84,14 @@ export async function execute(ports: RoundPorts, work: Work): Promise<Execution>
   return { acts, outcomes, ...(failure === undefined ? {} : { failure }) };
 }
 
-async function perform(
-  ports: RoundPorts,
-  { cluster, endpoints, signals }: Work,
-  action: Action,
-): Promise<string | undefined> {
+async function perform(ports: RoundPorts, work: Work, action: Action): Promise<string | undefined> {
+  const { cluster, endpoints, signals } = work;
   if (action.kind === 'recordEvent') return undefined;
-  const signal = AbortSignal.any([signals.ending, ports.clock.deadline(deadlineOf(action))]);
   // If the request was withdrawn meanwhile, the operator would shut itself out. The finalizer is
   // there already, so this write only fails if the cached cluster is outdated.
   if (action.kind === 'changeAuth' && action.change.call === 'enable')
-    await ports.kube.perform(cluster, { kind: 'addFinalizer', event: action.event }, signal);
+    await perform(ports, work, { kind: 'addFinalizer', event: action.event });
+  const signal = AbortSignal.any([signals.ending, ports.clock.deadline(deadlineOf(action))]);
   if (isMemberAction(action)) {
     return await signals.awaitMembers(ports.member.perform(endpoints, action, signal));
   }
