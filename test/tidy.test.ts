@@ -250,8 +250,6 @@ const USED_OUTSIDE: ReadonlySet<string> = new Set([
   // Programs that use the client library build transactions with them.
   'txnOp',
   'compareRange',
-  // The operator's tests speak to an API server of their own without TLS.
-  'plainConnection',
   // The Dockerfile has them too, and a test compares.
   'DEBIAN_SUITE',
   'NODE_MAJOR',

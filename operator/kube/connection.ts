@@ -3,7 +3,6 @@
 // time.
 
 import { readFile } from 'node:fs/promises';
-import type { RequestOptions as HttpOptions } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
 import { must } from '../../lib/base/assert.ts';
@@ -144,17 +143,4 @@ async function readToken(path: string): Promise<string> {
   const token = (await readFile(path, 'utf8')).trim();
   if (token !== '') return token;
   throw new Error(`read empty token from file "${path}": fill it, or remove tokenFile`);
-}
-
-/** A server without TLS and credentials: `kubectl proxy`, or a test. */
-export function plainConnection(url: string): Connection {
-  const server = new URL(url);
-  const agent = keptAlive(server);
-  const options: HttpOptions = { headers: {}, agent };
-  return {
-    server,
-    namespace: undefined,
-    requestOptions: async () => options,
-    close: () => agent.destroy(),
-  };
 }

@@ -8,9 +8,10 @@ import { sourceRootOf } from '../api/takeover.ts';
 import { withoutSuffix } from '../api/usernames.ts';
 import type { KubeAct } from '../model/action.ts';
 import type { ObservedLogin } from '../model/auth.ts';
+import type { Owners } from '../model/secrets.ts';
 import { recordAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
-import { type Owners, ownersOf } from './name-holder.ts';
+import { ownersOf } from './name-holder.ts';
 import {
   ageFor,
   ownerUidOf,

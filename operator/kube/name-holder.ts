@@ -10,6 +10,7 @@ import {
   LABEL_CLUSTER_UID,
 } from '../api/labels.ts';
 import { FIELD_MANAGER } from '../api/names.ts';
+import type { Owners } from '../model/secrets.ts';
 import { isJson, type Json, listAt, recordAt, textAt } from './decode.ts';
 import { FOREIGN, KubeError } from './kube-error.ts';
 import type { KubeObject } from './resource.ts';
@@ -43,12 +44,6 @@ export function isOrphanOf(found: Json, cluster: string): boolean {
   const [labels, ours] = [recordAt(found, 'metadata', 'labels'), clusterLabels(cluster, '')];
   const marks = [LABEL_CLUSTER, 'app.kubernetes.io/managed-by'];
   return controllerOf(found) === undefined && marks.every((key) => labels[key] === ours[key]);
-}
-
-export interface Owners {
-  readonly isOrphan?: true;
-  readonly claimUids?: readonly string[];
-  readonly usernames?: readonly string[];
 }
 
 /** Whether a Secret is an operator's and has lost its cluster, its claims, and its usernames. */

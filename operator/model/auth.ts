@@ -1,5 +1,6 @@
 // Types for the observed state of etcd's users and roles, and for changes to them. They hold no
 // passwords: actions and queries name a Secret, which operator/kube and operator/member resolve.
+import type { Owners } from './secrets.ts';
 
 export type Access = 'read' | 'write' | 'readwrite';
 
@@ -77,16 +78,7 @@ export type ObservedLogin =
   | { readonly kind: 'missing' }
   | { readonly kind: 'unknown'; readonly message: string }
   /** `problem`: why its password cannot be used. */
-  | {
-      readonly kind: 'present';
-      readonly isOwn: boolean;
-      /** An operator wrote it, and no cluster owns it. */
-      readonly isOrphan?: true;
-      /** The claims that co-own it. */
-      readonly claimUids?: readonly string[];
-      readonly usernames?: readonly string[];
-      readonly problem?: string;
-    };
+  | (Owners & { readonly kind: 'present'; readonly isOwn: boolean; readonly problem?: string });
 
 /** One change to users, roles or their keys. It succeeds if it is already in effect. */
 export type AuthCall =

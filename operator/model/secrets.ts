@@ -20,21 +20,24 @@ export interface CertificateFacts extends Lifetime {
   readonly names: readonly string[];
 }
 
+export interface Owners {
+  /** An operator wrote the Secret, and no cluster owns it. */
+  readonly isOrphan?: true;
+  /** The claims that co-own it. */
+  readonly claimUids?: readonly string[];
+  /** The record of api/usernames.ts. */
+  readonly usernames?: readonly string[];
+}
+
 /** A Secret with tls.crt, tls.key and ca.crt, as far as it could be read. */
 export type ObservedSecret =
   | { readonly kind: 'missing' }
   | { readonly kind: 'unknown'; readonly message: string }
-  | {
+  | (Owners & {
       readonly kind: 'present';
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
-      /** An operator wrote it, and no cluster owns it. */
-      readonly isOrphan?: true;
-      /** The claims that co-own it. */
-      readonly claimUids?: readonly string[];
-      /** The record of api/usernames.ts. */
-      readonly usernames?: readonly string[];
       /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
       /** Fingerprint of its template, if the operator issued it. */
@@ -50,7 +53,7 @@ export type ObservedSecret =
       readonly pemLists?: readonly string[];
       /** The ANNOTATION_ROTATE_CA value that requested this CA. */
       readonly request?: string;
-    };
+    });
 
 export type PresentSecret = ObservedSecret & { readonly kind: 'present' };
 

@@ -16,9 +16,9 @@ import { WaitingCalls } from '../../identity/waiting-calls.ts';
 import { type CallAccess, unlessOutdated } from '../../rpc/access.ts';
 import type { TokenWait } from '../../rpc/await-tokens.ts';
 import { PASSWORD_THREADS_MAX } from '../components/limits.ts';
+import { findMemoryBudget } from '../components/memory-limit.ts';
 import type { MemberHost } from './member-host.ts';
 import type { Parts } from './member-parts.ts';
-import { findMemoryBudget } from './memory-limit.ts';
 
 /** Called before storage is opened, so that invalid options fail early. Throws StartError. */
 export function openMemberTokens(config: ServerConfig, host: MemberHost, logger: Logger): Tokens {

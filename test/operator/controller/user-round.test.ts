@@ -8,7 +8,6 @@ import { USER_RETRY_MS, USER_ROUND_MS } from '../../../operator/controller/limit
 import { type Look, runUserRound } from '../../../operator/controller/user-round.ts';
 import { CertManager } from '../../../operator/kube/cert-manager.ts';
 import { ClusterObjects } from '../../../operator/kube/cluster-objects.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { EventRecorder } from '../../../operator/kube/event-recorder.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { USER_SECRET_AGE_MS } from '../../../operator/kube/limits.ts';
@@ -20,6 +19,7 @@ import { UserObjects } from '../../../operator/kube/user-objects.ts';
 import { EtcdMembers } from '../../../operator/member/etcd-members.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 import { FakeApiServer, type StoredObject } from '../kube/fake-api-server.ts';
+import { plainConnection } from '../kube/plain-connection.ts';
 
 const OWN = '/apis/etcd-ts.io/v1alpha1/namespaces/db';
 const SECRET = '/api/v1/namespaces/db/secrets/ada-etcd';

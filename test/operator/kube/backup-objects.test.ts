@@ -11,7 +11,6 @@ import { resolveSpec } from '../../../operator/api/defaults.ts';
 import { API_VERSION } from '../../../operator/api/etcd-cluster.ts';
 import { runBackupRound } from '../../../operator/controller/backup-round.ts';
 import { BackupObjects } from '../../../operator/kube/backup-objects.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { decodePod, type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { EventRecorder } from '../../../operator/kube/event-recorder.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
@@ -25,6 +24,7 @@ import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 import { Tool } from '../../support/tool-process.ts';
 import { StepClock } from '../controller/step-clock.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const GROUP = '/apis/etcd-ts.io/v1alpha1';
 const OURS = `${GROUP}/namespaces/db`;

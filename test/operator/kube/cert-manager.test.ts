@@ -5,13 +5,13 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { resolveSpec } from '../../../operator/api/defaults.ts';
 import type { EtcdCluster } from '../../../operator/api/etcd-cluster.ts';
 import { CertManager } from '../../../operator/kube/cert-manager.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import type { ObservedRequest } from '../../../operator/model/cert-manager.ts';
 import { buildRequests } from '../../../operator/specs/cert-manager.ts';
 import { clusterContext } from '../../../operator/specs/context.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const CLUSTER: EtcdCluster = {
   apiVersion: 'etcd-ts.io/v1alpha1',

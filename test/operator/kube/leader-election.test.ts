@@ -2,11 +2,11 @@
 // A failure means two operators that change the same cluster, or none.
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { LeaderElection } from '../../../operator/kube/leader-election.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const LEASE = '/apis/coordination.k8s.io/v1/namespaces/ops/leases/etcd-ts-operator';
 

@@ -3,11 +3,11 @@
 // condition.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { EtcdCluster } from '../../../operator/api/etcd-cluster.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { LoginSecrets } from '../../../operator/kube/login-secrets.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const SECRETS = '/api/v1/namespaces/db/secrets';
 const CLUSTER: EtcdCluster = {

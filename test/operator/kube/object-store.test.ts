@@ -9,7 +9,6 @@ import type { ObjectMeta } from '../../../operator/api/meta.ts';
 import type { KubePort } from '../../../operator/controller/ports.ts';
 import { CertManager } from '../../../operator/kube/cert-manager.ts';
 import { ClusterObjects } from '../../../operator/kube/cluster-objects.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { EventRecorder } from '../../../operator/kube/event-recorder.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { LoginSecrets } from '../../../operator/kube/login-secrets.ts';
@@ -20,6 +19,7 @@ import { type EventText, type KubeAction, normal } from '../../../operator/model
 import { clusterContext } from '../../../operator/specs/context.ts';
 import { buildPod } from '../../../operator/specs/pod.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const CLUSTERS = '/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdclusters';
 const MEMBERS = '/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdmembers';

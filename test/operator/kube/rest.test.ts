@@ -3,8 +3,9 @@
 // outside of it.
 import { createServer, type Server } from 'node:http';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Connection, plainConnection } from '../../../operator/kube/connection.ts';
+import type { Connection } from '../../../operator/kube/connection.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const GET = { method: 'GET', path: '/apis' } as const;
 

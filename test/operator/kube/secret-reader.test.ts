@@ -1,7 +1,6 @@
 // Goal: the cache of Secrets keeps those in use, however many, and does not grow with unused ones.
 // A failure means calls to members without their certificate, or a leak.
 import { afterEach, expect, it, vi } from 'vitest';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import {
@@ -9,6 +8,7 @@ import {
   SECRETS_KNOWN_MAX,
   SecretReader,
 } from '../../../operator/kube/secret-reader.ts';
+import { plainConnection } from './plain-connection.ts';
 
 afterEach(() => vi.useRealTimers());
 

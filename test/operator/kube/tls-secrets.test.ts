@@ -5,7 +5,6 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { resolveSpec } from '../../../operator/api/defaults.ts';
 import type { EtcdCluster } from '../../../operator/api/etcd-cluster.ts';
 import { issueCertificate } from '../../../operator/certificates/issue.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import { TlsSecrets } from '../../../operator/kube/tls-secrets.ts';
@@ -13,6 +12,7 @@ import type { CertificateTemplate, PresentSecret } from '../../../operator/model
 import { buildCertificates, buildCopies } from '../../../operator/specs/certificates.ts';
 import { clusterContext } from '../../../operator/specs/context.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 const SECRETS = '/api/v1/namespaces/db/secrets';
 const CLUSTER: EtcdCluster = {

@@ -3,7 +3,6 @@
 import { onTestFinished } from 'vitest';
 import type { EtcdUser } from '../../../operator/api/etcd-user.ts';
 import { issueCertificate, type KeyPair } from '../../../operator/certificates/issue.ts';
-import { plainConnection } from '../../../operator/kube/connection.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { LoginSecrets } from '../../../operator/kube/login-secrets.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
@@ -11,6 +10,7 @@ import { TlsSecrets } from '../../../operator/kube/tls-secrets.ts';
 import { UserObjects } from '../../../operator/kube/user-objects.ts';
 import { planUser } from '../../../operator/reconcile/users/plan.ts';
 import { FakeApiServer } from './fake-api-server.ts';
+import { plainConnection } from './plain-connection.ts';
 
 export const SECRETS = '/api/v1/namespaces/db/secrets';
 export const DAY_MS = 86_400_000;
