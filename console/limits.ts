@@ -70,5 +70,5 @@ export const ROLE_USERS_MAX = 20;
 /** As long as `etcdctl top clients` counts, so that their figures can be compared. */
 export const CLIENT_COUNT_MS = 5000;
 
-/** Clients renew after a third of the TTL, so this finds the holders of leases of up to a minute. */
+/** Clients renew after a third of the TTL, so this finds the holders of leases up to a minute. */
 export const LEASE_COUNT_MS = 21_000;

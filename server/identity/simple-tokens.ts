@@ -36,9 +36,6 @@ interface Holder {
 /** The user of a token that was ended. Its record spreads like any other, and overrules them. */
 const NOBODY = '';
 
-/** Tokens in use that one login passes over to make room, which takes well under a millisecond. */
-const SPARED_TOKENS_MAX = 2_000;
-
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
 export class SimpleTokens implements Tokens {
@@ -308,6 +305,9 @@ export class SimpleTokens implements Tokens {
   }
 
   #noteUnsaved(holder: Holder): void {
+    // Keeps a user's tokens in the order of use. A watch of clientv3 would not log in again.
+    const holders = this.#holdersOf.get(holder.identity.name);
+    if (holders?.delete(holder)) holders.add(holder);
     this.#unsaved.add(holder);
     this.onChanged();
   }
@@ -327,23 +327,10 @@ export class SimpleTokens implements Tokens {
     return holder;
   }
 
-  /**
-   * The user with the most tokens loses its oldest idle one, as if that had expired. A watch stream
-   * of clientv3 would not log in again.
-   */
+  /** The user with the most tokens loses the one that has been idle longest, as if it expired. */
   #evict(): void {
-    const holders = [...this.#holdersOf.values()].reduce((a, b) => (b.size > a.size ? b : a));
-    const nowMs = this.#clock.monotonicMs();
-    for (let spared = 0; ; spared++) {
-      const oldest = must(holders.values().next().value, 'a user has a token');
-      const isUsed = nowMs - oldest.usedMs <= this.lagMs || this.#hasOpenStream(oldest.hash);
-      if (!isUsed || spared === Math.min(SPARED_TOKENS_MAX, holders.size)) {
-        this.#delete(oldest);
-        return;
-      }
-      holders.delete(oldest);
-      holders.add(oldest);
-    }
+    const [idle] = [...this.#holdersOf.values()].reduce((a, b) => (b.size > a.size ? b : a));
+    this.#delete(must(idle, 'a user has a token'));
   }
 
   #delete(holder: Holder): void {

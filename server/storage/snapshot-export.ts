@@ -11,6 +11,7 @@ import { diskSpaceOf } from '../../lib/process/disk-space.ts';
 import { storeRoom } from './disk-room.ts';
 import { EXPORT_PIECE_BYTES } from './limits.ts';
 import { streamThreadsMax } from './rocks/bulk/store-thread.ts';
+import { NoRoomError } from './rocks/generations/reclaim.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
 import { SnapshotReader } from './rocks/snapshots/snapshot-thread.ts';
@@ -135,9 +136,9 @@ export class SnapshotExports {
     abort: AbortController,
     onView: () => void,
   ): Promise<ExportSource> {
-    const { store } = this.#deps;
+    const { store, logger } = this.#deps;
     const { signal } = abort;
-    if (store.hasOldLayout) await Promise.race([convert(store), once(signal, 'abort')]);
+    if (store.hasOldLayout) await Promise.race([convert(store, logger), once(signal, 'abort')]);
     this.#reading.add(abort);
     return SnapshotReader.open({ store, onView, signal }, lane === 'client');
   }
@@ -218,9 +219,16 @@ export class SnapshotExports {
 }
 
 /** A stream is made of blocks, so a store of format 1 or 2 is converted first. */
-async function convert(store: RocksBackend): Promise<void> {
+async function convert(store: RocksBackend, logger: Logger): Promise<void> {
   await store.replacer.whenChanged();
-  if (store.hasOldLayout) await store.garbage.remove();
+  if (!store.hasOldLayout) return;
+  await store.garbage.remove().catch((error: unknown) => {
+    if (!(error instanceof NoRoomError)) throw error;
+    logger.warn('refused a database snapshot: no room to convert the store', {
+      error: error.message,
+    });
+    throw new EtcdError('noSpaceForSnapshot');
+  });
 }
 
 class OpenExport implements SnapshotBytes {

@@ -280,6 +280,7 @@ it('makes room with an idle token, not with an older one that is in use', async 
   tokens.keepAlive(streaming, { finished: false });
   for (let index = 3; index < 32_768; index++) login('t', index);
   await pass(time, 60_000, 60_000);
+  tokens.sweep();
   tokens.holderOf(calling, 3);
   login('u', 40_000);
   expect([streaming, calling, idle].map((token) => knows(token))).toEqual([true, true, false]);

@@ -41,10 +41,9 @@ export class SnapshotReader {
       entries = must(store.blockDirectory, 'an exported store has blocks').toBytes();
       options.onView();
     };
-    let thread = await startWithView(
-      { store, signal, onView },
-      isWorthThread(store.sizeInUseBytes()),
-    );
+    // The export also steps over deleted records.
+    const inThread = isWorthThread(store.liveGeneration.state.storedBytes());
+    let thread = await startWithView({ store, signal, onView }, inThread);
     // On the event loop that fails only if the store is replaced at that moment.
     while (thread === undefined) thread = await startWithView({ store, signal, onView }, false);
     try {
