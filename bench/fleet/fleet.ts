@@ -40,6 +40,9 @@ const SPEC = {
   replicas: MEMBERS,
   storage: { size: '1Gi' },
   tls: { client: { auto: true }, peer: { auto: true } },
+  // The stand-ins for members have no users.
+  auth: { enabled: false },
+  options: { autoCompactionMode: 'periodic', autoCompactionRetention: '0' },
 };
 
 /** Starts a control plane with no clusters and no operator. Ends all processes afterwards. */

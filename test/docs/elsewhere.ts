@@ -64,7 +64,8 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
   ...operator(
     'connect',
     'test/kubernetes/shipped/consumers/programs.ts',
-    'jsonpath',
+    'status.conditions',
+    'usage.denied',
     'PATRONI_',
     'volumeMounts',
   ),

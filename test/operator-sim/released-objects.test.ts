@@ -27,7 +27,8 @@ function objectsFor({ api }: World, text: string) {
 it.each(releasedResources())(
   '%s: keeps members, volumes and ID, and rolls to this release',
   (_, text) => {
-    const world = new World({ replicas: 3 }, new Prng(1));
+    // The data of those clusters has no users.
+    const world = new World({ replicas: 3, auth: { enabled: false } }, new Prng(1));
     settle(world, []);
     const { api } = world;
     const running = objectsFor(world, text);

@@ -179,6 +179,7 @@ async function createUsers(space: Workspace, ...names: readonly string[]): Promi
 }
 
 async function checkDenial(space: Workspace): Promise<void> {
+  match(await space.shell(block(PAGE, 'status.conditions').text), /coredns-etcd/);
   const files = await readSecret(space, 'coredns-etcd');
   const { leader } = await space.ready('main');
   const etcdctl = ['exec', leader, '--', 'etcdctl', `--user=coredns:${files.password}`];
