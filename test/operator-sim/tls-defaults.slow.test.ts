@@ -198,9 +198,11 @@ it('authentication stays on when the spec loses it, until it says false', () => 
   expect(world.api.cluster.status.lastValidSpec.auth).toEqual({ enabled: true });
   patch(world, { auth: { enabled: false } });
   settle(world, []);
+  expect(world.users.isEnabled).toBe(false);
+  // A rollback to the spec without the field.
   patch(world, { auth: null });
   settle(world, []);
-  expect([world.users.isEnabled, world.api.cluster.spec.auth]).toEqual([false, undefined]);
+  expect([world.users.isEnabled, world.api.cluster.spec.auth]).toEqual([true, undefined]);
 });
 
 it('a cluster in plain text whose spec loses auth keeps the password of root', () => {
