@@ -4,8 +4,10 @@ the value replicas stays what it was, the cluster keeps the number of members th
 */}}
 {{- $live := lookup "etcd-ts.io/v1alpha1" "EtcdCluster" .Release.Namespace (include "etcd-ts-cluster.name" .) }}
 {{- $last := dig "metadata" "annotations" "etcd-ts.io/chart-replicas" "" $live }}
-{{- /* Only a new cluster gets defaultResources. It then keeps the resources that it has. */}}
-{{- $isDefault := and (not .Values.resources) (or (not $live) (dig "metadata" "annotations" "etcd-ts.io/chart-resources" "" $live)) }}
+{{- /* A cluster from an earlier chart gets no defaultResources. One that has got them keeps the resources that it has. */}}
+{{- $source := dig "metadata" "annotations" "etcd-ts.io/chart-resources" "" $live }}
+{{- $hasDefault := or (not $live) $source }}
+{{- $default := eq $source "default" | ternary (dig "spec" "resources" dict $live) .Values.defaultResources }}
 apiVersion: etcd-ts.io/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -27,8 +29,8 @@ metadata:
     helm.sh/resource-policy: keep
     {{- end }}
     etcd-ts.io/chart-replicas: {{ quote .Values.replicas }}
-    {{- if $isDefault }}
-    etcd-ts.io/chart-resources: default
+    {{- if $hasDefault }}
+    etcd-ts.io/chart-resources: {{ empty .Values.resources | ternary "default" "given" }}
     {{- end }}
 spec:
   {{- if eq (quote $last) (quote .Values.replicas) }}
@@ -51,7 +53,7 @@ spec:
   options:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with .Values.resources | default (and $isDefault (dig "spec" "resources" .Values.defaultResources $live)) }}
+  {{- with .Values.resources | default (and $hasDefault $default) }}
   resources:
     {{- toYaml . | nindent 4 }}
   {{- end }}
