@@ -25,7 +25,7 @@ storage: {}
 options: {}
 # -- Requests and limits of members.
 resources: {}
-# -- Used for a new cluster while resources is empty. Pods without requests are evicted first.
+# -- Given once to a new cluster, or when resources becomes empty. Pods without requests are evicted first.
 defaultResources:
   requests: { cpu: 100m, memory: 256Mi }
 # -- Pods of members: labels, annotations, affinity, tolerations, nodeSelector, topologySpreadConstraints,

@@ -98,7 +98,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
   ),
   authEnabled: flag('Whether the operator is enabling authentication, or has enabled it.'),
   closedByDefault: list(
-    'What has been on without a field in the spec. It is turned on again when an enabled: false is removed.',
+    'What has been on without a field in the spec. It is turned on again when an enabled: false is removed; auth also needs a login for root.',
     text('A port, or authentication.', { enum: [...CLOSED_PARTS] }),
     3,
   ),

@@ -221,7 +221,8 @@ export class SimpleTokens implements Tokens {
   merge(records: readonly TokenRecord[], ageMs: number, isOwn = false): void {
     if (!this.#isEnabled) return;
     const madeMs = this.#clock.monotonicMs() - ageMs;
-    for (const { hash, name, idleMs, isLocal } of records) {
+    const byUse = records.toSorted((a, b) => b.idleMs - a.idleMs).slice(-this.#countMax);
+    for (const { hash, name, idleMs, isLocal } of byUse) {
       const usedMs = madeMs - idleMs;
       const earlier = this.#holders.get(hash);
       if (name === NOBODY && earlier && earlier.identity.name !== NOBODY) this.#delete(earlier);

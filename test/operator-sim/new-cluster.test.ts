@@ -113,8 +113,24 @@ it('a rollback brings back authentication that the cluster had kept without a fi
 
 it('a trial of TLS that was undone does not come back', () => {
   const world = settled({ replicas: 1, ...PLAIN_TEXT });
-  edited(world, { tls: { client: {} } }, { tls: OPEN.tls }, PLAIN_TEXT);
+  edited(world, { tls: { client: {} } }, PLAIN_TEXT, { tls: OPEN.tls }, PLAIN_TEXT);
   expect(openPods(world, 'client')).toHaveLength(1);
+});
+
+it('a trial of authentication that was undone does not come back', () => {
+  const world = settled({ replicas: 1, tls: { client: { clientCertAuth: false } } });
+  edited(world, {}, { auth: { enabled: true } }, {}, { auth: { enabled: false } }, {});
+  expect(world.users.isEnabled).toBe(false);
+});
+
+it('a rollback brings back the authentication of a restored cluster', () => {
+  const restored = { bootstrap: { restore: { backupName: 'last' } } };
+  const world = new RestoringWorld(new Prng(1));
+  world.users.isEnabled = true;
+  world.users.users.set('root', { isAdmin: true });
+  edited(settled({ replicas: 1, ...restored }, world), { ...restored, auth: { enabled: false } });
+  expect(world.users.isEnabled).toBe(false);
+  expect(edited(world, restored).users.isEnabled).toBe(true);
 });
 
 it('a cluster that has always been open stays so without its opt-outs', () => {

@@ -235,7 +235,7 @@ export interface EtcdClusterSpec {
   };
   /** etcd's users and roles. Create users with EtcdUser objects, or with etcdctl. */
   readonly auth?: {
-    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it is on in a new cluster with auto certificates, or if status.closedByDefault names it; otherwise it stays as the data has it. */
+    /** Enables authentication. Only false disables it again, which keeps users and roles. Without this field it is on in a new cluster with auto certificates, and otherwise follows the data and status.closedByDefault. */
     readonly enabled?: boolean;
     /** A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name. */
     readonly rootSecretRef?: {
@@ -605,7 +605,7 @@ export interface EtcdClusterStatus {
   }[];
   /** Whether the operator is enabling authentication, or has enabled it. */
   readonly authEnabled?: boolean;
-  /** What has been on without a field in the spec. It is turned on again when an enabled: false is removed. */
+  /** What has been on without a field in the spec. It is turned on again when an enabled: false is removed; auth also needs a login for root. */
   readonly closedByDefault?: readonly ('client' | 'peer' | 'auth')[];
   /** CA rotation in progress. */
   readonly caRotation?: {

@@ -282,8 +282,16 @@ it('makes room with an idle token, not with an older one that is in use', async 
   await pass(time, 60_000, 60_000);
   tokens.sweep();
   tokens.holderOf(calling, 3);
-  login('u', 40_000);
-  expect([streaming, calling, idle].map((token) => knows(token))).toEqual([true, true, false]);
+  const restarted = open(time, 3600, 3, 256 * 2 ** 20);
+  restarted.tokens.merge(tokens.records(), 0);
+  for (const member of [{ login, knows }, restarted]) {
+    member.login('u', 40_000);
+    expect([streaming, calling, idle].map((token) => member.knows(token))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  }
 });
 
 describe('an open stream', () => {

@@ -5234,8 +5234,7 @@ spec:
                       description: >-
                         Enables authentication. Only false disables it again, which keeps users and
                         roles. Without this field it is on in a new cluster with auto certificates,
-                        or if status.closedByDefault names it; otherwise it stays as the data has
-                        it.
+                        and otherwise follows the data and status.closedByDefault.
                     rootSecretRef:
                       type: object
                       description: >-
@@ -8064,7 +8063,7 @@ spec:
                   type: array
                   description: >-
                     What has been on without a field in the spec. It is turned on again when an
-                    enabled: false is removed.
+                    enabled: false is removed; auth also needs a login for root.
                   items:
                     type: string
                     description: A port, or authentication.
