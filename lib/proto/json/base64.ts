@@ -60,12 +60,15 @@ export function decodeBase64(
  * "_" selects the URL alphabet. Returns undefined for invalid base64.
  */
 export function decodeAnyBase64(text: string): Uint8Array | undefined {
-  const digits = text.replaceAll(/[\r\n]/g, '');
-  const isPaddedWrongly = text.length % 4 === 0 ? digits.length % 4 !== 0 : digits.endsWith('=');
-  // The decoder would skip other white space too.
-  if (isPaddedWrongly || /\s/.test(digits)) return undefined;
+  // The decoder skips these too.
+  if (/[ \t\f]/.test(text)) return undefined;
+  const isPadded = text.length % 4 === 0;
+  const hasPadding = text.includes('=');
+  if (hasPadding && !isPadded) return undefined;
   try {
-    return Uint8Array.fromBase64(digits, { alphabet: /[-_]/.test(text) ? 'base64url' : 'base64' });
+    const alphabet = /[-_]/.test(text) ? 'base64url' : 'base64';
+    const bytes = Uint8Array.fromBase64(text, { alphabet });
+    return isPadded && !hasPadding && bytes.length % 3 !== 0 ? undefined : bytes;
   } catch {
     return undefined;
   }
