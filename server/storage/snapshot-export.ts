@@ -1,7 +1,6 @@
 // Exports the database for sending, as a stream or as the store's own files. Concurrency is
 // limited, and all exports end before the server stops.
 
-import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -10,8 +9,8 @@ import { PlaceQueue } from '../../lib/base/semaphore.ts';
 import { diskSpaceOf } from '../../lib/process/disk-space.ts';
 import { storeRoom } from './disk-room.ts';
 import { EXPORT_PIECE_BYTES } from './limits.ts';
+import { exportOldFormat, type ScratchSpace } from './old-format-export.ts';
 import { streamThreadsMax } from './rocks/bulk/store-thread.ts';
-import { NoRoomError } from './rocks/generations/reclaim.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/snapshots/linked-files.ts';
 import { SnapshotReader } from './rocks/snapshots/snapshot-thread.ts';
@@ -57,7 +56,7 @@ export interface SnapshotBytes {
   close(): Promise<void>;
 }
 
-type ExportSource = Pick<SnapshotBytes, 'totalBytes' | 'read' | 'digest' | 'close'>;
+export type ExportSource = Pick<SnapshotBytes, 'totalBytes' | 'read' | 'digest' | 'close'>;
 
 /** A requested export. */
 export interface OpeningExport {
@@ -73,6 +72,7 @@ export type ExportLane = 'client' | 'peer';
 export interface SnapshotExportsDeps {
   readonly store: RocksBackend;
   readonly logger: Logger;
+  readonly scratch: ScratchSpace;
 }
 
 /** An export that is queued, being opened or being sent. */
@@ -136,11 +136,11 @@ export class SnapshotExports {
     abort: AbortController,
     onView: () => void,
   ): Promise<ExportSource> {
-    const { store, logger } = this.#deps;
-    const { signal } = abort;
-    if (store.hasOldLayout) await Promise.race([convert(store, logger), once(signal, 'abort')]);
+    const { store, scratch } = this.#deps;
+    const view = { store, onView, signal: abort.signal };
     this.#reading.add(abort);
-    return SnapshotReader.open({ store, onView, signal }, lane === 'client');
+    if (store.hasOldLayout) return exportOldFormat(view, scratch);
+    return SnapshotReader.open(view, lane === 'client');
   }
 
   #begin(lane: ExportLane, openSource: SourceOpener): OpeningExport {
@@ -216,19 +216,6 @@ export class SnapshotExports {
       throw error;
     }
   }
-}
-
-/** A stream is made of blocks, so a store of format 1 or 2 is converted first. */
-async function convert(store: RocksBackend, logger: Logger): Promise<void> {
-  await store.replacer.whenChanged();
-  if (!store.hasOldLayout) return;
-  await store.garbage.remove().catch((error: unknown) => {
-    if (!(error instanceof NoRoomError)) throw error;
-    logger.warn('refused a database snapshot: no room to convert the store', {
-      error: error.message,
-    });
-    throw new EtcdError('noSpaceForSnapshot');
-  });
 }
 
 class OpenExport implements SnapshotBytes {

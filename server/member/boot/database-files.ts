@@ -9,7 +9,7 @@ import { memoryVolumeBytes } from '../../host/memory-limit.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { keptLogBytesMax, spareRoomBytes } from '../../node/space/plan-space.ts';
-import { storeRoom } from '../../storage/disk-room.ts';
+import { scratchBytes, storeRoom } from '../../storage/disk-room.ts';
 import { LogSpill } from '../../storage/log-spill.ts';
 import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
@@ -24,7 +24,9 @@ export function databaseFiles(
   store: RocksBackend,
   snapshots: SnapDirectory,
   logger: Logger,
+  spareBytes: () => Promise<number> = () => scratchBytes(snapshots.path),
 ): Databases {
+  const scratch = { directory: snapshots.path, spareBytes };
   const received = new ReceivedDatabases<IndexBuilder>(
     store,
     (index) => snapshots.databasePath(index),
@@ -44,7 +46,7 @@ export function databaseFiles(
     setTimeout(poll, RECEIVED_POLL_MS).unref();
   };
   return {
-    openExports: (exportLogger) => new SnapshotExports({ store, logger: exportLogger }),
+    openExports: (exportLogger) => new SnapshotExports({ store, logger: exportLogger, scratch }),
     receive: (body, index, mayRest, onSynced, builder) =>
       received
         .receive(body, index, mayRest, onSynced, builder)

@@ -287,7 +287,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
     undoTakeover: isTakenOver && position.index === adoptedIndex ? undo : undefined,
     upgrade: () => upgradeStore(backend, logger),
     files: { paths, backend, snapshots, wal: onDisk.wal },
-    databases: databaseFiles(backend, snapshots, logger),
+    databases: databaseFiles(backend, snapshots, logger, spareBytes),
     spareBytes,
     space: await dataSpace(backend, paths),
     spill: openSpill(backend, paths.snap, options.quotaBytes ?? -1, logger),

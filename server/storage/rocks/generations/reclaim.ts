@@ -18,7 +18,7 @@ const RECLAIM_POLL_MS = 25;
 const STALE_WAIT_MS = 2000;
 
 /** Deleted records cannot be removed for lack of disk space. The store is unchanged. */
-export class NoRoomError extends GenerationBuildError {
+class NoRoomError extends GenerationBuildError {
   constructor(wantedBytes: number, freeBytes: number) {
     const [wanted, free] = [Math.ceil(wantedBytes / 2 ** 20), Math.floor(freeBytes / 2 ** 20)];
     super(`no space left on device: defragmentation needs ${wanted} MiB, and ${free} MiB are free`);

@@ -3,7 +3,7 @@
 // after the switch. A failure means that an upgrade can lose data.
 
 import { spawnSync } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
@@ -40,15 +40,32 @@ it('stays in the old layout, with a warning, until the disk has room', async () 
   expect(warnings).toEqual([expect.stringMatching(/needs \d+ bytes of free disk space/)]);
 });
 
-it('is converted for its first export', async () => {
-  const [directory, file] = [await temporaryDirectory(), `${await temporaryDirectory()}/db`];
-  await createOldStore(directory, Uint8Array.of(7));
-  const store = await openStore(directory);
-  const exports = new SnapshotExports({ store, logger: SILENT_LOGGER });
+async function oldStoreExports(spareBytes) {
+  const [home, directory] = [await temporaryDirectory(), await temporaryDirectory()];
+  await createOldStore(home, Uint8Array.of(7));
+  const store = await openStore(home);
+  const scratch = { directory, spareBytes };
+  const exports = new SnapshotExports({ store, logger: SILENT_LOGGER, scratch });
+  return { store, directory, exports };
+}
+
+it('is exported without a conversion, and leaves no file', async () => {
+  const { store, directory, exports } = await oldStoreExports(async () => 1e6);
+  const file = `${await temporaryDirectory()}/db`;
   const exported = await exports.stream('client').opened;
   for await (const chunk of exported.chunks()) appendFileSync(file, chunk);
   await exported.close();
   const restored = await openStore();
   await importSnapshot(restored, file);
-  expect([store.hasOldLayout, restored.getRevision(2, 0)[0]]).toEqual([false, 7]);
+  expect([store.hasOldLayout, restored.getRevision(2, 0)[0]]).toEqual([true, 7]);
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+it.each([
+  ['at once', [-1]],
+  ['meanwhile', [1e6, -1]],
+])('is not exported if the room runs out %s', async (_, answers) => {
+  const { directory, exports } = await oldStoreExports(async () => answers.shift());
+  await expect(exports.stream('client').opened).rejects.toThrow(/space/);
+  expect(readdirSync(directory)).toEqual([]);
 });
