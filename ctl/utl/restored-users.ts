@@ -60,10 +60,6 @@ export function showsAuthOff(reader: BboltReader): boolean {
   return read(ENABLED_KEY)?.[0] === 0 || indexOf(read(REVISION_KEY)) === 1;
 }
 
-export function withAuthEnabled(reader: BboltReader): Pair[] {
-  return changedPairs(reader, AUTH_BUCKET, [[ENABLED_KEY, Uint8Array.of(1)]]);
-}
-
 /** Root as a user whose password has to be reset first. */
 export function lockedRoot(): Pair {
   return adminRecord('root', LOCKED);

@@ -11,9 +11,9 @@ import { ROWS_PER_BATCH } from './limits.ts';
 import {
   AUTH_BUCKET,
   lockedRoot,
+  restoredAuth,
   showsAuthOff,
   USERS_BUCKET,
-  withAuthEnabled,
 } from './restored-users.ts';
 import { withSalvageMark } from './revision-bump.ts';
 import { META_BUCKET } from './revision-record.ts';
@@ -74,7 +74,7 @@ function closed(reader: BboltReader, loss: UsersLoss): Bucket[] {
       'etcdutl reset-password, then add the missing users and roles, or run etcdctl auth disable\n',
   );
   return [
-    [AUTH_BUCKET, withAuthEnabled(reader)],
+    [AUTH_BUCKET, restoredAuth(reader, { wallMs: undefined, enables: true })],
     [USERS_BUCKET, users],
     [ROLES_BUCKET, roles],
   ];

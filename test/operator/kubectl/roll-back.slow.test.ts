@@ -69,3 +69,17 @@ it('names the harmless fields that are dropped', async () => {
     [expect.stringContaining('spec.service.trafficDistribution of the EtcdCluster main')],
   ]);
 });
+
+const HOURLY = { autoCompactionMode: 'periodic', autoCompactionRetention: '1h' };
+const OWN = { autoCompactionMode: 'revision', autoCompactionRetention: '1000' };
+
+it.each([
+  ['writes the default compaction', {}, HOURLY, HOURLY],
+  ['writes it for another image too', { image: { repository: 'mirror/other' } }, HOURLY, HOURLY],
+  ['keeps a compaction of the spec', { options: OWN }, HOURLY, OWN],
+  ['gives none to a cluster that had none', {}, {}, undefined],
+])('%s', async (_, spec, options, expected) => {
+  rig.put({ ...STATUS, lastValidSpec: { replicas: 3, options } }, spec);
+  const { code } = await rig.run(`roll-back main ${TO} --try-image=false --wait=false`);
+  expect([code, rig.cluster.spec.options]).toEqual([0, expected]);
+});
