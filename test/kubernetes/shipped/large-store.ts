@@ -102,8 +102,10 @@ async function replaceLeader(space: Workspace): Promise<void> {
   const log = await space.kubectl('logs', await until('a new voter', findNew, STEP_MS));
   strictEqual(log.match(/"receiving database snapshot"/g)?.length, 1, 'snapshots');
   const [, sizeBytes] = /"incoming-snapshot-size-bytes":(\d+)/.exec(log) ?? [];
-  ok(Number(sizeBytes) < 6e8, `a snapshot of ${sizeBytes} bytes is not compressed`);
-  await space.ready('main');
+  const sent = await space.kubectl('logs', String((await space.ready('main'))['leader']));
+  const why = sent.split('\n').filter((line) => /snapshot|deleted records|base/.test(line));
+  const message = `a snapshot of ${sizeBytes} bytes is not compressed:\n${why.join('\n')}`;
+  ok(Number(sizeBytes) < 6e8, message);
 }
 
 async function restoreCopy(space: Workspace, source: EtcdClient, pods: Pods): Promise<void> {
