@@ -14,7 +14,7 @@ export const RELEASES = {
 export type Release = keyof typeof RELEASES;
 
 /** The releases that the server's tests upgrade from, and go back to. */
-export const EARLIER_RELEASES: readonly Release[] = ['0.7.0'];
+export const EARLIER_RELEASES: readonly Release[] = ['0.8.0'];
 
 const BUILD_TIMEOUT_MS = 900_000;
 
