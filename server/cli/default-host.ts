@@ -11,8 +11,16 @@ const ANYWHERE = '00000000';
 /** The IPv4 address of the default route's interface, or undefined if unavailable. */
 export function findDefaultHost(): string | undefined {
   const device = defaultDevice(systemText(ROUTES));
-  if (device === undefined) return undefined;
-  return networkInterfaces()[device]?.find((address) => address.family === 'IPv4')?.address;
+  return device === undefined ? undefined : addressOf(device, networkInterfaces);
+}
+
+export function addressOf(device: string, list: typeof networkInterfaces): string | undefined {
+  try {
+    return list()[device]?.find((address) => address.family === 'IPv4')?.address;
+  } catch {
+    // The list needs a netlink socket, which systemd's RestrictAddressFamilies may forbid.
+    return undefined;
+  }
 }
 
 /** The interface of the default route with the least metric in the text of /proc/net/route. */
