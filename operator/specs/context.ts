@@ -22,6 +22,8 @@ export interface ClusterContext {
   readonly defaultQuotaMode?: 'in-use' | undefined;
   /** Annotations of Pods and claims, from which a lost status gets its defaults again. */
   readonly defaultMarks?: StringMap;
+  /** The Pods are from release 0.8.0 or earlier, and lack only END_STREAMS_VARIABLE. */
+  readonly omitsEndStreams?: boolean;
   /** The version members are started with: spec.version once it was found to be an allowed step. */
   readonly targetVersion: string;
   /** Ports that are advertised with TLS. */

@@ -96,7 +96,7 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
         ...request.marks,
         ...(authorities === undefined ? {} : { [ANNOTATION_AUTHORITIES]: authorities }),
         // Without it, release 0.8.0 drops END_STREAMS_VARIABLE after a rollback.
-        'etcd-ts.io/end-revoked-streams': 'true',
+        ...(!context.omitsEndStreams && { 'etcd-ts.io/end-revoked-streams': 'true' }),
         ...context.defaultMarks,
         [ANNOTATION_CONFIG_HASH]: configHash(context),
         [ANNOTATION_IMAGE]: image,
@@ -138,6 +138,13 @@ export function configHash(context: ClusterContext): string {
   const { containers, ...spec } = podSpec(context, place, '');
   const { labels, annotations } = context.spec.pod;
   return fingerprint({ labels, annotations, spec, containers });
+}
+
+/** END_STREAMS_VARIABLE alone is no reason for a roll, so it waits for the next change. */
+export function fitToPods(context: ClusterContext, pods: readonly Pod[]): ClusterContext {
+  const former = { ...context, omitsEndStreams: true };
+  const hashes = pods.map(({ metadata }) => metadata.annotations?.[ANNOTATION_CONFIG_HASH]);
+  return hashes.includes(configHash(former)) ? former : context;
 }
 
 /** Copies the given fields, omitting undefined ones, which the Pod's type does not allow. */

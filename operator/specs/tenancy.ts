@@ -10,7 +10,7 @@ import type { ClusterContext } from './context.ts';
 /** A pinned image of 0.7.0 needs it to end the watches of a user who loses access. */
 export const END_STREAMS_VARIABLE = 'ETCD_AUTH_END_REVOKED_STREAMS';
 
-export function tenancyEnv({ spec }: ClusterContext): readonly EnvVar[] {
+export function tenancyEnv({ spec, omitsEndStreams }: ClusterContext): readonly EnvVar[] {
   const { enabled = false, rules = [], whenFull } = spec.audit ?? {};
   // Sorted keys: the text is part of the Pod's fingerprint.
   const policy = canonicalJson({
@@ -21,7 +21,8 @@ export function tenancyEnv({ spec }: ClusterContext): readonly EnvVar[] {
     // Kubernetes expands $(NAME) in a value.
     ...(enabled && { 'audit-log-path': '-', 'audit-policy': policy.replaceAll('$', '\\u0024') }),
   };
-  return [{ name: END_STREAMS_VARIABLE, value: 'true' }, ...settingsAsEnv(spec, settings)];
+  const ending = omitsEndStreams ? [] : [{ name: END_STREAMS_VARIABLE, value: 'true' }];
+  return [...ending, ...settingsAsEnv(spec, settings)];
 }
 
 /** Leaves out those that the user has set, since a member refuses a setting that is given twice. */

@@ -117,9 +117,9 @@ it('a trial of TLS that was undone does not come back', () => {
   expect(openPods(world, 'client')).toHaveLength(1);
 });
 
-it('a trial of authentication that was undone does not come back', () => {
+it('a trial of authentication that was undone by its field does not come back', () => {
   const world = settled({ replicas: 1, tls: { client: { clientCertAuth: false } } });
-  edited(world, {}, { auth: { enabled: true } }, {}, { auth: { enabled: false } }, {});
+  edited(world, {}, { auth: { enabled: true } }, { auth: { enabled: false } }, {});
   expect(world.users.isEnabled).toBe(false);
 });
 
@@ -131,6 +131,19 @@ it('a rollback brings back the authentication of a restored cluster', () => {
   edited(settled({ replicas: 1, ...restored }, world), { ...restored, auth: { enabled: false } });
   expect(world.users.isEnabled).toBe(false);
   expect(edited(world, restored).users.isEnabled).toBe(true);
+});
+
+it('a rollback brings back the authentication of a restored cluster that has returned', () => {
+  const world = new RestoringWorld(new Prng(1));
+  world.users.isEnabled = true;
+  world.users.users.set('root', { isAdmin: true });
+  settled({ replicas: 1, bootstrap: { restore: { backupName: 'last' } } }, world);
+  deleteCluster(world, 'background');
+  while (world.api.cluster !== undefined) round(world);
+  collectGarbage(world);
+  edited(settled({ replicas: 1 }, world), { auth: { enabled: false } });
+  expect(world.users.isEnabled).toBe(false);
+  expect(edited(world, {}).users.isEnabled).toBe(true);
 });
 
 it('a cluster that has always been open stays so without its opt-outs', () => {

@@ -5,6 +5,7 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
 import { RELEASE } from '../../lib/base/release.ts';
+import { ANNOTATION_CONFIG_HASH } from '../../operator/api/labels.ts';
 import { releasedResources } from '../support/format-fixtures.ts';
 import { settle } from './history.ts';
 import { World } from './world.ts';
@@ -24,18 +25,23 @@ function objectsFor({ api }: World, text: string) {
     .running;
 }
 
+function worldWith(text: string) {
+  // The data of those clusters has no users.
+  const world = new World({ replicas: 3, auth: { enabled: false } }, new Prng(1));
+  settle(world, []);
+  const { api } = world;
+  const running = objectsFor(world, text);
+  api.cluster = running.cluster;
+  for (const kind of KINDS) {
+    for (const object of running[kind]) api[kind].set(object.metadata.name, object);
+  }
+  return { world, api, running };
+}
+
 it.each(releasedResources())(
   '%s: keeps members, volumes and ID, and rolls to this release',
   (_, text) => {
-    // The data of those clusters has no users.
-    const world = new World({ replicas: 3, auth: { enabled: false } }, new Prng(1));
-    settle(world, []);
-    const { api } = world;
-    const running = objectsFor(world, text);
-    api.cluster = running.cluster;
-    for (const kind of KINDS) {
-      for (const object of running[kind]) api[kind].set(object.metadata.name, object);
-    }
+    const { world, api, running } = worldWith(text);
     const identities = () =>
       [...api.members.values(), ...api.claims.values()].map(({ metadata }) => metadata.uid);
     const before = identities();
@@ -47,3 +53,16 @@ it.each(releasedResources())(
     expect(members?.map(({ image }) => image?.split(':')[1])).toEqual(Array(3).fill(`v${RELEASE}`));
   },
 );
+
+/** The hashes that the planner of 0.8.0 gives the Pods of its fixture. */
+const [ENDING, NOT_ENDING] = ['692fc61c166970f4', '53a7903072ad044f'];
+
+it.each([ENDING, NOT_ENDING])('0.8.0: the configuration %s is kept', (hash) => {
+  const text = new Map(releasedResources()).get('0.8.0');
+  const { world, api } = worldWith(text.replaceAll(ENDING, hash));
+  settle(world, []);
+  const hashes = [...api.pods.values()].map(
+    (it) => it.metadata.annotations[ANNOTATION_CONFIG_HASH],
+  );
+  expect(hashes).toEqual([hash, hash, hash]);
+});

@@ -8,11 +8,9 @@ import { CLOSED_PARTS, SURFACES } from '../../api/tls.ts';
 export function withClosedDefaults(cluster: EtcdCluster): EtcdCluster {
   const { spec, status } = cluster;
   if (status?.clusterID === undefined) return cluster;
-  // In any other cluster, a field that is gone had turned authentication on.
-  const hasAuthByDefault = (status.defaultCompaction ?? status.restored) !== undefined;
   const isDefault = (part: (typeof CLOSED_PARTS)[number]): boolean | undefined =>
     part === 'auth'
-      ? hasAuthByDefault && status.authEnabled && spec.auth?.enabled === undefined
+      ? status.authEnabled && spec.auth?.enabled === undefined
       : status.encrypted?.includes(part) && !spec.tls?.[part] && spec.tls?.default !== 'PlainText';
   const closed = CLOSED_PARTS.filter((it) => status.closedByDefault?.includes(it) || isDefault(it));
   if (closed.length === 0) return cluster;
