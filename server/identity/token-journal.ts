@@ -63,11 +63,14 @@ export class TokenJournal {
       this.#revision = 'unknown';
       const tables = decodeTables(text, tokens.ttlMs);
       if (isSameHistory && rules.isEnabled && tables.every((table) => this.#isUsable(table))) {
-        // The newest first, since the table may fill up.
-        for (const { records, wallMs, revision } of tables.reverse()) {
-          tokens.merge(records, Math.max(0, clock.wallMs() - wallMs), true);
-          this.#loadedRevision = revision;
+        // In one merge, which orders them by use. A later record replaces an earlier one.
+        const latest = new Map<string, TokenRecord>();
+        for (const { records, wallMs } of tables) {
+          const ageMs = Math.max(0, clock.wallMs() - wallMs);
+          for (const one of records) latest.set(one.hash, { ...one, idleMs: one.idleMs + ageMs });
         }
+        tokens.merge([...latest.values()], 0, true);
+        this.#loadedRevision = tables[0]?.revision ?? this.#loadedRevision;
       } else await file.remove();
     } catch (error) {
       this.#revision = 'unknown';

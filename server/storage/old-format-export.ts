@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { Pair } from './bbolt/bbolt-reader.ts';
 import { type BucketSource, writeBboltFile } from './bbolt/bbolt-writer.ts';
 import { EXPORT_PIECE_BYTES } from './limits.ts';
@@ -21,10 +22,17 @@ export interface ScratchSpace {
 export async function exportOldFormat(
   { store, signal, onView }: ViewOptions,
   { directory, spareBytes }: ScratchSpace,
+  logger: Logger,
 ): Promise<ExportSource> {
   const checkRoom = async (neededBytes: number): Promise<void> => {
-    if ((await spareBytes()) < neededBytes) throw new EtcdError('noSpaceForSnapshot');
+    const freeBytes = await spareBytes();
     signal?.throwIfAborted();
+    if (freeBytes >= neededBytes) return;
+    logger.warn('refused a database snapshot: the disk is nearly full', {
+      'free-bytes': freeBytes,
+      'needed-bytes': neededBytes,
+    });
+    throw new EtcdError('noSpaceForSnapshot');
   };
   const checked = async function* ({ batches }: BucketSource): AsyncGenerator<readonly Pair[]> {
     for await (const batch of batches) {

@@ -89,6 +89,8 @@ export class SnapshotExports {
   readonly #live: Set<LiveExport> = new Set();
   /** The exports that have captured the store's tables, and still read them. */
   readonly #reading: Set<AbortController> = new Set();
+  /** One file is written at a time, so that its check of the room counts the earlier ones. */
+  readonly #writing: PlaceQueue = new PlaceQueue(1, CLIENT_EXPORTS_MAX + PEER_EXPORTS_MAX);
   #linked: readonly LinkedFiles[] = [];
   #isStopped = false;
 
@@ -136,11 +138,12 @@ export class SnapshotExports {
     abort: AbortController,
     onView: () => void,
   ): Promise<ExportSource> {
-    const { store, scratch } = this.#deps;
+    const { store, scratch, logger } = this.#deps;
     const view = { store, onView, signal: abort.signal };
     this.#reading.add(abort);
-    if (store.hasOldLayout) return exportOldFormat(view, scratch);
-    return SnapshotReader.open(view, lane === 'client');
+    if (!store.hasOldLayout) return SnapshotReader.open(view, lane === 'client');
+    const release = await this.#writing.take(abort.signal);
+    return exportOldFormat(view, scratch, logger).finally(release);
   }
 
   #begin(lane: ExportLane, openSource: SourceOpener): OpeningExport {

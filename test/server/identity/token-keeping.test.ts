@@ -55,9 +55,9 @@ describe('the journal', () => {
     file: File,
     ttlSeconds = 10,
     revision = 3,
-    { clusterId = 1n, applied = Math.max(3, revision) } = {},
+    { clusterId = 1n, applied = Math.max(3, revision), memoryBytes = undefined } = {},
   ) {
-    const member = open(time, ttlSeconds, revision);
+    const member = open(time, ttlSeconds, revision, memoryBytes);
     const warnings: string[] = [];
     const logger = { ...SILENT_LOGGER, warn: (text: string) => warnings.push(text) };
     const journal = new TokenJournal({ ...member.deps, clusterId, file, logger });
@@ -98,6 +98,20 @@ describe('the journal', () => {
     await before.journal.stop();
     expect((await start(time, file)).knows(token)).toBe(true);
     expect((await start(new SteppedTime(), file, 10, revision, options)).knows(token)).toBe(false);
+  });
+
+  it('makes room with an idle token after a crash, not with the latest', async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const restart = () => start(time, file, 3600, 3, { memoryBytes: 256 * 2 ** 20 });
+    const before = await restart();
+    const [idle] = Array.from({ length: 32_767 }, (_, at) => before.login(`a${at}`, 7 + at));
+    await pass(time, 60_000, 1000);
+    const latest = before.login('latest', 40_000);
+    await pass(time, 1000);
+    await before.journal.halt();
+    const after = await restart();
+    after.login('next', 40_001);
+    expect([idle, latest].map((token) => after.knows(token))).toEqual([false, true]);
   });
 
   it('keeps a token ended, also when its login is applied again', async () => {

@@ -61,6 +61,16 @@ it('is exported without a conversion, and leaves no file', async () => {
   expect(readdirSync(directory)).toEqual([]);
 });
 
+it('is written for one export at a time, so that the first fits where two do not', async () => {
+  const { directory, exports } = await oldStoreExports(async () => {
+    await new Promise(setImmediate);
+    return readdirSync(directory).length > 1 ? -1 : 1e6;
+  });
+  const all = await Promise.all([1, 2, 3].map(() => exports.stream('client').opened));
+  expect(all.map(({ totalBytes }) => totalBytes > 0)).toEqual([true, true, true]);
+  await exports.stop();
+});
+
 it.each([
   ['at once', [-1]],
   ['meanwhile', [1e6, -1]],
