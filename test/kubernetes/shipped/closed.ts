@@ -66,7 +66,9 @@ export async function runStaysOpen(space: Workspace): Promise<string> {
     await check();
     const pods = await podsOf(space);
     match(await space.shell(`${helm}\nhelm test main`), /Phase: +Succeeded/);
-    for (const lose of [() => {}, loseStatus, replace]) {
+    // Today's sample has other resources, which would roll the members.
+    const replaceAsBefore = () => space.shell(`kubectl replace --filename ${SAMPLE}`, release);
+    for (const lose of [() => {}, loseStatus, replaceAsBefore]) {
       await lose(space);
       await check();
     }

@@ -101,7 +101,9 @@ export async function runUninstall(space: Workspace): Promise<string> {
   await space.condition('EtcdUser', 'shop', 'Ready');
   try {
     await space.shell(shellBlocks('install.md', 'Uninstalling').join(''));
-    strictEqual(await space.kubectl('get', 'crds,pods', '--output=name'), '');
+    // Another procedure may have installed the CRD of Kamaji.
+    const left = await space.kubectl('get', 'crds,pods', '--output=name');
+    strictEqual(left.replace(/^.*\.kamaji\.clastix\.io\n/m, ''), '');
     ok((await space.kubectl('get', 'pvc', '--output=name')).includes('data-main-'));
   } finally {
     await space.rig.kubectl.installOperator();
