@@ -249,7 +249,9 @@ async function alone(cluster: TestCluster) {
   );
   await reopen(cluster, member);
   await member.whenLogged('resuming the scrub');
-  flipBit(member.dataDir, /index\.image$/, 5000);
+  // On a busy machine the checkpoint may still be being written.
+  const damage = async () => flipBit(member.dataDir, /index\.image$/, 5000);
+  await retried('an index checkpoint', damage, 120_000);
   await etcdctl([member], 'scrub');
   assert.match((await diskOf(member)).lastRepaired, /index\.image/);
   assert.match(
