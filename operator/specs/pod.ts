@@ -140,8 +140,9 @@ export function configHash(context: ClusterContext): string {
   return fingerprint({ labels, annotations, spec, containers });
 }
 
-/** END_STREAMS_VARIABLE alone is no reason for a roll, so it waits for the next change. */
+/** END_STREAMS_VARIABLE alone rolls only our older images, since no other image reads it. */
 export function fitToPods(context: ClusterContext, pods: readonly Pod[]): ClusterContext {
+  if (isOurImage(imageOf(context)) && !isCurrentImage(imageOf(context))) return context;
   const former = { ...context, omitsEndStreams: true };
   const hashes = pods.map(({ metadata }) => metadata.annotations?.[ANNOTATION_CONFIG_HASH]);
   return hashes.includes(configHash(former)) ? former : context;

@@ -66,3 +66,14 @@ it.each([ENDING, NOT_ENDING])('0.8.0: the configuration %s is kept', (hash) => {
   );
   expect(hashes).toEqual([hash, hash, hash]);
 });
+
+it('0.8.0: members that are pinned to 0.7.0 get the variable that ends revoked streams', () => {
+  const text = new Map(releasedResources()).get('0.8.0');
+  const { world, api } = worldWith(text.replaceAll(ENDING, NOT_ENDING));
+  api.editSpec((spec) => ({ ...spec, image: { tag: 'v0.7.0' } }));
+  settle(world, []);
+  const has = [...api.pods.values()].map(({ spec }) =>
+    spec.containers[0].env.some(({ name }) => name === 'ETCD_AUTH_END_REVOKED_STREAMS'),
+  );
+  expect(has).toEqual([true, true, true]);
+});
