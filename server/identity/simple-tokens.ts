@@ -221,19 +221,21 @@ export class SimpleTokens implements Tokens {
   merge(records: readonly TokenRecord[], ageMs: number, isOwn = false): void {
     if (!this.#isEnabled) return;
     const madeMs = this.#clock.monotonicMs() - ageMs;
-    const byUse = records.toSorted((a, b) => b.idleMs - a.idleMs).slice(-this.#countMax);
-    for (const { hash, name, idleMs, isLocal } of byUse) {
+    const byUse = records.toSorted((a, b) => b.idleMs - a.idleMs);
+    // The journal still has the tokens that were evicted, so the same rule must evict them again.
+    for (const { hash, name, idleMs, isLocal } of isOwn ? byUse : byUse.slice(-this.#countMax)) {
       const usedMs = madeMs - idleMs;
       const earlier = this.#holders.get(hash);
       if (name === NOBODY && earlier && earlier.identity.name !== NOBODY) this.#delete(earlier);
       const known = this.#holders.get(hash);
-      if (known === undefined && this.#holders.size >= this.#countMax) continue;
+      if (!isOwn && known === undefined && this.#holders.size >= this.#countMax) continue;
       const holder = known ?? this.#add(hash, name, usedMs);
       if (isLocal && known === undefined) this.#local.add(holder);
       const isDated = !isLocal && this.#confirm(holder);
       holder.usedMs = Math.max(usedMs, isDated ? holder.usedHereMs : holder.usedMs);
       if (isOwn && !this.#local.has(holder)) holder.usedHereMs = this.#clock.monotonicMs();
       if (holder.usedMs - holder.savedMs > this.lagMs) this.#noteUnsaved(holder);
+      if (this.#holders.size > this.#countMax) this.#evict();
     }
   }
 

@@ -114,6 +114,22 @@ describe('the journal', () => {
     expect([idle, latest].map((token) => after.knows(token))).toEqual([false, true]);
   });
 
+  it("keeps a quiet user's token after a crash, beside another's loop of logins", async () => {
+    const [time, file] = [new SteppedTime(), new File()];
+    const restart = () => start(time, file, 3600, 3, { memoryBytes: 256 * 2 ** 20 });
+    const before = await restart();
+    const assigned = before.tokens.assign({ name: 'bo', simpleToken: 'b', index: 6, revision: 3 });
+    before.tokens.issue({ name: 'bo', revision: 3, assigned }, () => undefined);
+    for (let at = 0; at < 40_000; at++) {
+      if (at % 10_000 === 0) await pass(time, 2000, 1000);
+      before.login(`a${at}`, 7 + at);
+    }
+    await pass(time, 2000, 1000);
+    await before.journal.halt();
+    const after = await restart();
+    expect([after.knows(assigned), after.tokens.count]).toEqual([true, 32_768]);
+  });
+
   it('keeps a token ended, also when its login is applied again', async () => {
     const [time, file] = [new SteppedTime(), new File()];
     const before = await start(time, file);
