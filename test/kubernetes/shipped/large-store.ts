@@ -1,12 +1,13 @@
 // Three members with 2 GB of Pods and history each, in 1 GiB of memory and with a compressed
-// archive: churn and compaction, kill -9, a replacement, and a backup with its restore.
+// archive: churn and compaction, a backup with its restore, kill -9, and a replacement.
 import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
+import { existsSync } from 'node:fs';
 import type { EtcdClient } from '../../../client/client.ts';
 import { Prng } from '../../../lib/base/prng.ts';
-import { listAt, recordAt } from '../../../operator/kube/decode.ts';
+import { listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { Pods } from '../../support/pods.ts';
 import { seconds, until } from '../../support/until.ts';
-import { signal } from '../nodes/containers.ts';
+import { processesOf, signal } from '../nodes/containers.ts';
 import { awaitArchived } from './apply-example.ts';
 import { PLAIN_TEXT } from './features.ts';
 import { checkKeys, connect, endpointsOf, Traffic } from './traffic.ts';
@@ -47,9 +48,10 @@ export async function runLargeStore(space: Workspace): Promise<string> {
       await step('compact', () => compact(traffic.client));
     }
     deepStrictEqual(await restarts(space), [0, 0, 0]);
+    await step('back up and restore', () => restoreCopy(space, traffic.client, pods));
+    await step('last base', () => until('no base is due', () => isBaseDone(space), 2 * STEP_MS));
     await step('kill -9', () => killLeader(space));
     await step('replace', () => replaceLeader(space));
-    await step('back up and restore', () => restoreCopy(space, traffic.client, pods));
     await awaitArchived(space, 'main', new Date().toISOString());
     const status = await space.condition('EtcdCluster', 'main', 'Archived');
     strictEqual(listAt(recordAt(status, 'archive'), 'restorable').length, 1, 'a gap');
@@ -86,6 +88,23 @@ async function restarts(space: Workspace): Promise<number[]> {
   );
 }
 
+/** A base that is being written keeps the old tables, so a new member would get etcd's snapshot. */
+async function isBaseDone(space: Workspace): Promise<boolean> {
+  const { leader } = await space.ready('main');
+  const pod = (await space.rig.kube.get(`${space.core}/pods/${leader}`)) ?? {};
+  const url = `http://${textAt(recordAt(pod, 'status'), 'podIP')}:2381/metrics`;
+  const isVerified = async (): Promise<boolean> => {
+    const text = await (await fetch(url)).text();
+    const times = text.match(/(?<=^etcd_archive_(?:verified_)?base_timestamp_seconds )\S+/gm);
+    return times?.length === 2 && times[0] === times[1];
+  };
+  // A due base waits for the verification of the last one, and begins in the next round.
+  if (!(await isVerified())) return false;
+  await awaitArchived(space, 'main', new Date().toISOString());
+  const base = `/proc/${processesOf(pod)[0]}/root/var/lib/etcd/data/member/snap/tmp-base.db`;
+  return !existsSync(base) && (await isVerified());
+}
+
 async function killLeader(space: Workspace): Promise<void> {
   const { leader } = await space.ready('main');
   signal((await space.rig.kube.get(`${space.core}/pods/${leader}`)) ?? {}, 'SIGKILL');
@@ -103,9 +122,8 @@ async function replaceLeader(space: Workspace): Promise<void> {
   strictEqual(log.match(/"receiving database snapshot"/g)?.length, 1, 'snapshots');
   const [, sizeBytes] = /"incoming-snapshot-size-bytes":(\d+)/.exec(log) ?? [];
   const sent = await space.kubectl('logs', String((await space.ready('main'))['leader']));
-  const why = sent.split('\n').filter((line) => /snapshot|deleted records|base/.test(line));
-  const message = `a snapshot of ${sizeBytes} bytes is not compressed:\n${why.join('\n')}`;
-  ok(Number(sizeBytes) < 6e8, message);
+  const why = /^.*cannot link the files.*$/m.exec(sent) ?? '';
+  ok(Number(sizeBytes) < 6e8, `a snapshot of ${sizeBytes} bytes is not compressed ${why}`);
 }
 
 async function restoreCopy(space: Workspace, source: EtcdClient, pods: Pods): Promise<void> {
