@@ -1,6 +1,7 @@
 // The README's cluster is closed on both ports, and a cluster of release 0.7.0 stays open through
 // an upgrade. Neither changes when its spec or status is lost, or Helm upgrades it.
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
+import { RELEASE } from '../../../lib/base/release.ts';
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { builtRelease } from '../../support/releases.ts';
 import { seconds, until } from '../../support/until.ts';
@@ -58,6 +59,11 @@ export async function runStaysOpen(space: Workspace): Promise<string> {
     await space.ready('main');
     traffic = await Traffic.start(access);
     await space.shell(upgrade);
+    const isUpgraded = async (): Promise<boolean> =>
+      listAt(await space.ready('main'), 'members').every(({ image }) =>
+        String(image).endsWith(`:v${RELEASE}`),
+      );
+    await until('the members run this release', isUpgraded, 2 * STEP_MS);
     const check = async (): Promise<void> => {
       await settled(space, undefined);
       await traffic.check();
