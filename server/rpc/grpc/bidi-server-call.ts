@@ -37,6 +37,10 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     }
   }
 
+  get isHalfClosed(): boolean {
+    return this.#halfClosed;
+  }
+
   pause(): void {
     this.#paused = true;
   }

@@ -53,7 +53,7 @@ export class LocalCalls implements LocalCallKeeper {
   }
 
   stopStreams(status: GrpcStatusCode, message: string): void {
-    for (const call of [...this.streams]) call.stop(status, message);
+    for (const call of [...this.streams]) if (!isLastRenewal(call)) call.stop(status, message);
   }
 
   onLocalFinished(call: ServerCall): void {
@@ -65,4 +65,10 @@ export class LocalCalls implements LocalCallKeeper {
     this.streams.add(call);
     return call;
   }
+}
+
+/** Such a stream ends with its answer, as a unary call does. An error makes Patroni demote. */
+function isLastRenewal(call: ServerCall): boolean {
+  const isRenewal = call.path === '/etcdserverpb.Lease/LeaseKeepAlive';
+  return isRenewal && call instanceof BidiServerCall && call.isHalfClosed;
 }
