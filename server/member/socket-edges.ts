@@ -4,6 +4,7 @@
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../lib/base/version.ts';
+import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { readStatus } from '../cluster/member-status.ts';
 import { fetchHashKv } from '../cluster/transport/cluster-queries.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
@@ -39,6 +40,9 @@ import { logPeerCertificate } from './sockets/peer-client-tls.ts';
  * expect about a second.
  */
 const CALLS_GRACE_MS = 5000;
+
+/** The same for JSON renewals, whose error makes Patroni demote its primary. An election fits. */
+const RENEWALS_GRACE_MS = 3000;
 
 /** Hashing a member's whole data takes seconds; etcd allows the request timeout. */
 const HASH_QUESTION_MS = 10_000;
@@ -251,10 +255,12 @@ class MemberSockets {
         services.health.set(false);
         this.#servesHttp2.resolve();
         const closed = close(open, CALLS_GRACE_MS);
-        services.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
+        const stopped = [GrpcStatus.unavailable, 'etcdserver: server stopped'] as const;
+        services.grpc.stopStreams(...stopped, { sparesRenewals: true });
+        const timer = setTimeout(() => services.grpc.stopStreams(...stopped), RENEWALS_GRACE_MS);
         // Nothing answers a removed member's proposals and reads, so they fail now.
         if (isRemoved() && member.node.stalls.state === 'healthy') member.node.stop();
-        await closed;
+        await closed.finally(() => clearTimeout(timer));
       },
       halt: (open) => close(open, 0),
     });

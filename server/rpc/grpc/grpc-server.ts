@@ -219,9 +219,13 @@ export class GrpcServer implements SessionServer {
   }
 
   /** Ends the streaming calls for shutdown, since they would otherwise run forever. */
-  stopStreams(status: GrpcStatusCode, message: string): void {
+  stopStreams(
+    status: GrpcStatusCode,
+    message: string,
+    { sparesRenewals = false }: { readonly sparesRenewals?: boolean } = {},
+  ): void {
     for (const session of this.#sessions) session.stopStreams(status, message);
-    this.local.stopStreams(status, message);
+    this.local.stopStreams(status, message, sparesRenewals);
   }
 
   admit(call: AnyCall): boolean {

@@ -52,8 +52,9 @@ export class LocalCalls implements LocalCallKeeper {
     return local;
   }
 
-  stopStreams(status: GrpcStatusCode, message: string): void {
-    for (const call of [...this.streams]) if (!isLastRenewal(call)) call.stop(status, message);
+  stopStreams(status: GrpcStatusCode, message: string, sparesRenewals: boolean): void {
+    for (const call of [...this.streams])
+      if (!(sparesRenewals && isLastRenewal(call))) call.stop(status, message);
   }
 
   onLocalFinished(call: ServerCall): void {
@@ -67,7 +68,7 @@ export class LocalCalls implements LocalCallKeeper {
   }
 }
 
-/** Such a stream ends with its answer, as a unary call does. An error makes Patroni demote. */
+/** Such a stream ends with its answer, as a unary call does. */
 function isLastRenewal(call: ServerCall): boolean {
   const isRenewal = call.path === '/etcdserverpb.Lease/LeaseKeepAlive';
   return isRenewal && call instanceof BidiServerCall && call.isHalfClosed;
