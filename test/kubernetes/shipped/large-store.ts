@@ -121,9 +121,8 @@ async function replaceLeader(space: Workspace): Promise<void> {
   const log = await space.kubectl('logs', await until('a new voter', findNew, STEP_MS));
   strictEqual(log.match(/"receiving database snapshot"/g)?.length, 1, 'snapshots');
   const [, sizeBytes] = /"incoming-snapshot-size-bytes":(\d+)/.exec(log) ?? [];
-  const sent = await space.kubectl('logs', String((await space.ready('main'))['leader']));
-  const why = /^.*cannot link the files.*$/m.exec(sent) ?? '';
-  ok(Number(sizeBytes) < 6e8, `a snapshot of ${sizeBytes} bytes is not compressed ${why}`);
+  ok(Number(sizeBytes) < 6e8, `a snapshot of ${sizeBytes} bytes is not compressed`);
+  await space.ready('main');
 }
 
 async function restoreCopy(space: Workspace, source: EtcdClient, pods: Pods): Promise<void> {
